@@ -19,8 +19,11 @@ export type LogIndex = Branded<number, 'LogIndex'>;
 export type MonotonicMs = Branded<number, 'MonotonicMs'>;
 /** Whole milliseconds since 1970. Never used for a protocol timeout (T-2). */
 export type WallMs = Branded<number, 'WallMs'>;
-/** Names a database for its whole life, in tokens, sessions and clients' commands. */
-export type DatabaseNumber = Branded<number, 'DatabaseNumber'>;
+/**
+ * Names a database for its whole life, in tokens, sessions and clients' commands. The brand is optional: a plain number
+ * needs no cast, but a `Slot` or another branded number is refused.
+ */
+export type DatabaseNumber = number & { readonly [brand]?: 'DatabaseNumber' };
 /** Where a database's data is stored. It differs from the database's number after a replacement. */
 export type Slot = Branded<number, 'Slot'>;
 
@@ -60,11 +63,6 @@ export function asMonotonicMs(value: number): MonotonicMs {
 export function asWallMs(value: number): WallMs {
   invariant(isCount(value), () => `not a wall time: ${value}`);
   return value as WallMs;
-}
-
-export function asDatabaseNumber(value: number): DatabaseNumber {
-  invariant(Number.isInteger(value), 'a database number is an integer');
-  return value as DatabaseNumber;
 }
 
 export function asSlot(value: number): Slot {

@@ -113,9 +113,9 @@ export { deriveNumber } from './kv/groups/history.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export { ChangeCursor, type ChangeSource } from './kv/catalog/change-journal.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
-export type { Slots } from './kv/catalog/slots.ts';
+export { firstOwnerOf, type Slots } from './kv/catalog/slots.ts';
 export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
-export type { ChangeRange, CommittedChanges } from './kv/changes/change-range.ts';
+export type { ChangeRange, CommittedChanges, SlotRange } from './kv/changes/change-range.ts';
 export {
   decodeCommand,
   readingOf,
@@ -147,7 +147,13 @@ export type {
   InternalCommand,
   SessionRefusal,
 } from './kv/model/command.ts';
-export { bytesOfText, isReplicatedKey, textOfBytes, userDataPrefix } from './kv/model/keyspace.ts';
+export {
+  bytesOfText,
+  firstSlot,
+  isReplicatedKey,
+  textOfBytes,
+  userDataPrefix,
+} from './kv/model/keyspace.ts';
 export { QueueChanges } from './kv/queue/queue-changes.ts';
 export type { QueueChange } from './kv/queue/queue-changes.ts';
 export type { QueueCommand } from './kv/model/queue-command.ts';
@@ -163,7 +169,7 @@ export {
 } from './kv/queue/queue-keys.ts';
 export type { Delivery, QueueName } from './kv/queue/queue-keys.ts';
 export {
-  findDatabaseWithQueues,
+  findSlotWithQueues,
   readAllMessages,
   readDeadLetters,
   readHeldMessages,

@@ -3,7 +3,7 @@ import { isCount } from '../../base/brand.ts';
 import type { WallMs } from '../../base/brand.ts';
 import type * as kvWire from '../../protos/gen/kv.ts';
 import type { Enqueue } from '../../api/model/index.ts';
-import { decodeDelivery, isTopic } from '../../storage/index.ts';
+import { decodeDelivery, firstSlot, isTopic } from '../../storage/index.ts';
 import {
   InvalidRequestError,
   LimitExceededError,
@@ -65,7 +65,8 @@ export function requireDeliveries(
   requireAtMost(deliveries.length, queueLimits.settledMax, `deliveries in ${field}`);
   for (const [position, delivery] of deliveries.entries()) {
     const isValid =
-      delivery.length <= queueLimits.deliveryBytesMax && decodeDelivery(0, delivery) !== undefined;
+      delivery.length <= queueLimits.deliveryBytesMax &&
+      decodeDelivery(firstSlot, delivery) !== undefined;
     if (!isValid) {
       throw new InvalidRequestError(`${field}[${position}] is not the delivery of a message.`);
     }

@@ -3,7 +3,7 @@
  * its delivery handles.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { MonotonicMs, Slot } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -28,7 +28,7 @@ import { requireDeliveries } from '../codec/enqueue-codec.ts';
 import { requireValid } from '../../api/wire/index.ts';
 
 export type ListenCall = {
-  readonly database: number;
+  readonly slot: Slot;
   /** Undefined: no deadline. */
   readonly deadline: MonotonicMs | undefined;
   /** Aborted when the client disconnects or cancels. */
@@ -45,10 +45,7 @@ export type ListenDeps = {
   readonly hub: QueueHub;
   readonly findMessage: (delivery: Delivery) => QueuedMessage | undefined;
   /** Settles deliveries through the log. */
-  readonly settle: (
-    settlement: Settlement & { readonly database: number },
-    deadline: MonotonicMs,
-  ) => Promise<wire.ISettled>;
+  readonly settle: (settlement: Settlement, deadline: MonotonicMs) => Promise<wire.ISettled>;
 };
 
 type PendingResponse = { response: wire.IListenResponse | undefined };
@@ -166,13 +163,13 @@ export class ListenSession {
     if (consumer === undefined) {
       throw new InvalidRequestError('The first request of a Listen call must be subscribe.');
     }
-    const { database, checkAccess } = this.#call;
+    const { slot, checkAccess } = this.#call;
     // Checked here too, because `messages` is suspended while the client does not read.
     checkAccess();
     if (settle) {
       const settlement = toSettlement(settle);
       const named = [...settlement.acknowledge, ...settlement.reject];
-      consumer.onSettling(named.flatMap((bytes) => decodeDelivery(database, bytes) ?? []));
+      consumer.onSettling(named.flatMap((bytes) => decodeDelivery(slot, bytes) ?? []));
       void this.#settle(settlement);
     } else if (want) {
       this.#deps.hub.want(consumer, want.count);
@@ -192,7 +189,7 @@ export class ListenSession {
     const { clock, hub } = this.#deps;
     const deadline = asMonotonicMs(clock.monotonic() + extendMsMax);
     try {
-      await hub.extend(this.#call.database, deliveries, deadline);
+      await hub.extend(this.#call.slot, deliveries, deadline);
     } catch (error) {
       if (!(error instanceof KvorumError)) this.#fail(error);
     }
@@ -204,9 +201,9 @@ export class ListenSession {
     }
     const subscription = toSubscription(subscribe);
     const { inFlightMax, claimMs } = subscription;
-    const { database } = this.#call;
+    const { slot } = this.#call;
     const onUpdate = (): void => this.#wake?.();
-    this.#consumer = this.#deps.hub.begin({ database, onUpdate, ...subscription });
+    this.#consumer = this.#deps.hub.begin({ slot, onUpdate, ...subscription });
     this.#respond({ subscribed: { maxInFlight: inFlightMax, leaseMs: claimMs } });
   }
 
@@ -228,14 +225,14 @@ export class ListenSession {
 
   async #write(settlement: Settlement): Promise<wire.ISettled> {
     const { clock, hub, settle } = this.#deps;
-    const { database } = this.#call;
+    const { slot } = this.#call;
     const deadline = asMonotonicMs(clock.monotonic() + settleMsMax);
     if (settlement.reject.length > 0) {
-      hub.acks.flush(database);
-      return await settle({ database, ...settlement }, deadline);
+      hub.acks.flush(slot);
+      return await settle(settlement, deadline);
     }
-    const failed = await hub.acks.add(database, settlement.acknowledge, async (acknowledge) => {
-      const settled = await settle({ database, acknowledge, reject: [], errors: [] }, deadline);
+    const failed = await hub.acks.add(slot, settlement.acknowledge, async (acknowledge) => {
+      const settled = await settle({ acknowledge, reject: [], errors: [] }, deadline);
       return settled.failedAcknowledge ?? [];
     });
     return { failedAcknowledge: failed };

@@ -3,7 +3,7 @@
  * deliveries stay claimed at the leader for their lease, and a later poll may take them over, on any node.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { MonotonicMs, Slot } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type * as wire from '../../protos/gen/queue.ts';
@@ -20,7 +20,7 @@ import type { Caller } from './routes.ts';
 const extendMsMax = 2000;
 
 type PollCall = {
-  readonly database: number;
+  readonly slot: Slot;
   readonly deadline: MonotonicMs;
   readonly caller: Caller | undefined;
   /** Throws if the grant has ended, or the slot no longer holds the database's current data. */
@@ -30,7 +30,7 @@ type PollDeps = Omit<ListenDeps, 'settle'> & { readonly gateway: Pick<Gateway, '
 
 export async function poll(
   request: wire.PollRequest,
-  { database, deadline, caller, requireSame }: PollCall,
+  { slot, deadline, caller, requireSame }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { clock, gateway } = deps;
@@ -42,9 +42,9 @@ export async function poll(
   if (held.length > 0) await gateway.readBarrier({ deadline });
   const until = Math.min(deadline, clock.monotonic() + pollWaitMsMax);
   const onEnd = (given: readonly Uint8Array[]): void => {
-    if (given.length > 0) void keepLeases(given, database, deps);
+    if (given.length > 0) void keepLeases(given, slot, deps);
   };
-  const options = { ...subscription, database, held };
+  const options = { ...subscription, slot, held };
   return {
     messages: await consumeOnce(options, { until, caller, requireSame, giveBack, onEnd }, deps),
   };
@@ -53,7 +53,7 @@ export async function poll(
 /** Responds only once the leader has confirmed the leases, so that they outlive this node. */
 export async function receive(
   request: wire.ReceiveRequest,
-  { database, deadline, caller, requireSame }: PollCall,
+  { slot, deadline, caller, requireSame }: PollCall,
   deps: PollDeps,
 ): Promise<wire.IPollResponse> {
   const { waitMs, ...subscription } = toReceive(request);
@@ -62,7 +62,7 @@ export async function receive(
   const latest = now + 0.9 * (deadline - now);
   const until = Math.min(now + waitMs, latest);
   const messages = await consumeOnce(
-    { database, ...subscription },
+    { slot, ...subscription },
     { until, latest, caller, requireSame },
     deps,
   );
@@ -72,13 +72,13 @@ export async function receive(
     return { messages };
   }
   const deliveries = messages.flatMap(({ delivery }) => (delivery ? [delivery] : []));
-  const lost = new Set(await deps.hub.extend(database, deliveries, deadline));
+  const lost = new Set(await deps.hub.extend(slot, deliveries, deadline));
   return { messages: messages.filter((_, position) => !lost.has(position)) };
 }
 
 /** Returns the first messages that arrive before `until`. `onEnd` gets all that the client holds, also on failure. */
 async function consumeOnce(
-  options: Subscription & { readonly database: number },
+  options: Subscription & { readonly slot: Slot },
   call: Pick<PollCall, 'caller' | 'requireSame'> & {
     readonly until: number;
     /** Replaces `until` while messages are on their way: a slow commit must not make a full queue seem empty. */
@@ -126,11 +126,11 @@ async function consumeOnce(
 /** Renews the leases. A leader older than 0.4.0 has just cut them to a few seconds. */
 async function keepLeases(
   deliveries: readonly Uint8Array[],
-  database: number,
+  slot: Slot,
   { clock, hub }: PollDeps,
 ): Promise<void> {
   try {
-    await hub.extend(database, deliveries, asMonotonicMs(clock.monotonic() + extendMsMax));
+    await hub.extend(slot, deliveries, asMonotonicMs(clock.monotonic() + extendMsMax));
   } catch (error) {
     if (!(error instanceof KvorumError)) throw error;
   }

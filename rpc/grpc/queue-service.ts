@@ -1,6 +1,6 @@
 /** The handlers of the Queue service. */
 import { featureVersions } from '../../api/model/index.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs, Slot } from '../../base/brand.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
@@ -103,7 +103,7 @@ export class QueueService {
   listen({ grant: access, deadline: endsAt, ...call }: DuplexCall): ListenSession {
     const { slot, requireSame } = this.#pin(access);
     return new ListenSession(
-      { ...call, deadline: endsAt, database: slot, checkAccess: requireSame },
+      { ...call, deadline: endsAt, slot, checkAccess: requireSame },
       {
         ...this.#deps,
         settle: async (settlement, deadline) => await this.#settle(access, settlement, deadline),
@@ -118,11 +118,7 @@ export class QueueService {
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
     const { slot, requireSame } = this.#pin(access);
-    const response = await poll(
-      request,
-      { database: slot, deadline, caller, requireSame },
-      this.#deps,
-    );
+    const response = await poll(request, { slot, deadline, caller, requireSame }, this.#deps);
     requireSame();
     return response;
   }
@@ -134,17 +130,13 @@ export class QueueService {
     caller?: Caller,
   ): Promise<wire.IPollResponse> {
     const { slot, requireSame } = this.#pin(access);
-    const response = await receive(
-      request,
-      { database: slot, deadline, caller, requireSame },
-      this.#deps,
-    );
+    const response = await receive(request, { slot, deadline, caller, requireSame }, this.#deps);
     requireSame();
     return response;
   }
 
   /** `requireSame` throws once the grant has ended, or with a retryable error once the data has moved or was replaced. */
-  #pin(access: Grant): { readonly slot: number; readonly requireSame: () => void } {
+  #pin(access: Grant): { readonly slot: Slot; readonly requireSame: () => void } {
     const database = this.#data.openQueues(access);
     const { gateway, slots } = this.#deps;
     const since = slots().replacedAt(database);
@@ -198,7 +190,7 @@ export class QueueService {
       const from = last !== undefined && { from: `${last.key}\0` };
       return {
         slot,
-        ...(await readAllMessages(view, { database: slot, topic }, { ...page, ...from })),
+        ...(await readAllMessages(view, { slot, topic }, { ...page, ...from })),
       };
     });
     const messages = found.items.map(({ key, record }) => {
@@ -234,12 +226,12 @@ export class QueueService {
       bytesMax: queueLimits.queuePageBytesMax,
     };
     const found = await this.read(access, deadline, async (view, slot) => {
-      const summaries = await readSummaries(view, { database: slot, after, only }, page);
+      const summaries = await readSummaries(view, { slot, after, only }, page);
       const stats: (wire.IQueueStats & { topic: string })[] = [];
       for (const { topic, summary } of summaries.items) {
         const { messages, deadLetters, held } = summary;
         const one = { countMax: 1, bytesMax: 1 };
-        const [first] = (await readMessages(view, { database: slot, topic }, one)).items;
+        const [first] = (await readMessages(view, { slot, topic }, one)).items;
         stats.push({
           topic,
           messages,
@@ -260,7 +252,7 @@ export class QueueService {
   }
 
   async #inspect(
-    slot: number,
+    slot: Slot,
     inspection: Inspection,
     deadline: MonotonicMs,
   ): Promise<Activity | undefined> {
@@ -280,8 +272,7 @@ export class QueueService {
     const found = await this.read(
       access,
       deadline,
-      async (view, slot) =>
-        await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
+      async (view, slot) => await readDeadLetters(view, { queue: { slot, topic }, after }, page),
     );
     const deadLetters = found.items.map(({ number, diedAt, id, message, error }) => ({
       number,
@@ -435,8 +426,7 @@ export class QueueService {
     return await this.read(
       access,
       deadline,
-      async (view, slot) =>
-        await readDeadLetters(view, { queue: { database: slot, topic }, after }, page),
+      async (view, slot) => await readDeadLetters(view, { queue: { slot, topic }, after }, page),
     );
   }
 
@@ -501,14 +491,18 @@ export class QueueService {
     return { failedAcknowledge, failedReject };
   }
 
-  #readFetched<T>(database: number, read: () => T): T | Promise<T> {
+  #readFetched<T>(database: DatabaseNumber, read: () => T): T | Promise<T> {
     const result = this.#deps.gateway.state.attempt(read);
     return result instanceof Miss
       ? result.retry({ database }, () => this.#readFetched(database, read))
       : result;
   }
 
-  #endOfAcknowledgements(database: number, all: readonly Uint8Array[], start: number): number {
+  #endOfAcknowledgements(
+    database: DatabaseNumber,
+    all: readonly Uint8Array[],
+    start: number,
+  ): number {
     const first = start + unmeasuredMax;
     if (first >= all.length) return all.length;
     const slot = this.#deps.slots().of(database);
@@ -532,7 +526,7 @@ export class QueueService {
   async read<T>(
     access: Grant,
     deadline: MonotonicMs,
-    read: (view: ReadView, slot: number) => Promise<T>,
+    read: (view: ReadView, slot: Slot) => Promise<T>,
     isStrong = this.#deps.isSalvaged !== true,
   ): Promise<T> {
     const { result } = await this.#data.readAll(access, consistencyOf(isStrong), deadline, {

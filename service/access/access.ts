@@ -8,7 +8,13 @@
  * or database. Such a node catches up before it refuses, because clients treat a refusal as final.
  */
 import { createHash } from 'node:crypto';
-import { asClusterId, asMonotonicMs, type ClusterId, type MonotonicMs } from '../../base/brand.ts';
+import {
+  asClusterId,
+  asMonotonicMs,
+  type ClusterId,
+  type DatabaseNumber,
+  type MonotonicMs,
+} from '../../base/brand.ts';
 import type { Party } from '../../base/fair-share.ts';
 import type { Clock } from '../../base/clock.ts';
 import { headerHint } from '../../base/pinned-messages.ts';
@@ -229,7 +235,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return (this.isOpen && this.isCurrent) || this.isAdmin(credentials);
   }
 
-  idOf(database: number): string | undefined {
+  idOf(database: DatabaseNumber): string | undefined {
     if (database !== 0) return this.#deps.catalog().find(database)?.id;
     const clusterId = this.#deps.groups?.publicClusterId ?? this.#deps.clusterId;
     if (clusterId !== this.#public.clusterId)

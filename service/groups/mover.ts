@@ -1,7 +1,7 @@
 /** The leader's work on moves. Each database has its own worker, so one that waits for a group delays no other. */
 import { GroupConflictError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import type { Term } from '../../base/brand.ts';
+import { asSlot, type Slot, type Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
 import { Attempt, batchBytesMax, mayPass, stepMsMax } from './attempt.ts';
@@ -291,7 +291,7 @@ export class Mover {
       machine.catalog.slots.of(database) !== records.slot
     )
       throw new GroupConflictError('the attempt cannot go on, so the copy begins again');
-    const slots = { from: records.slot, to: slot };
+    const slots = { from: records.slot, to: asSlot(slot) };
     await machine.followChanges(records, async (changed) => {
       const facts = { term, epoch, target, records, changed, slots, targetVersion, received };
       const sender = new Sender(context, new Attempt(context, this.#links, facts));
@@ -308,7 +308,7 @@ export class Mover {
 
   async #arrive(
     { database, epoch, target = 0, region }: wire.Residence,
-    slot: number,
+    slot: Slot,
   ): Promise<wire.GroupResponse & { readonly targetVersion: number }> {
     const context = this.#context;
     const group = context.directory.groups.get(target);

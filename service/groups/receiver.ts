@@ -1,7 +1,7 @@
 /** What the target's leader does for the sender of a database. It keeps nothing in memory, so the next one can go on. */
 import { GroupConflictError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import type { Term } from '../../base/brand.ts';
+import { asSlot, type Term } from '../../base/brand.ts';
 import {
   acquiredIn,
   decodeMessage,
@@ -59,10 +59,12 @@ function describeReceived(context: GroupContext, step: wire.MoveStep): wire.IRec
 /** A leader of an earlier release would not tell a later sender of the choice, so both groups must be upgraded. */
 function inFreeSlot({ deps, hasHistories }: GroupContext, step: wire.MoveStep): wire.IMoveStep {
   const { catalog } = deps.machine;
-  if (step.action !== 'arrive' || !hasHistories || !catalog.isSlotInUse(step.arrive)) return step;
+  if (step.action !== 'arrive' || !hasHistories || !catalog.isSlotInUse(asSlot(step.arrive)))
+    return step;
   const { database, epoch } = step;
-  if (catalog.slots.ownerOf(step.arrive) === database) return step;
-  const isTaken = (slot: number): boolean => catalog.isLive(slot) || catalog.isSlotInUse(slot);
+  if (catalog.slots.ownerOf(asSlot(step.arrive)) === database) return step;
+  const isTaken = (each: number): boolean =>
+    catalog.isLive(each) || catalog.isSlotInUse(asSlot(each));
   return { database, epoch, arrive: deriveNumber(`${database} ${epoch}`, isTaken) };
 }
 

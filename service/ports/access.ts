@@ -1,5 +1,5 @@
 /** Authorization against this node's copy of the replicated catalog, which may lag slightly (U-3). */
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import type { Party } from '../../base/fair-share.ts';
 import type { KeyPrefixes } from '../access/key-prefixes.ts';
 
@@ -27,7 +27,7 @@ export type RequiredAccess = 'data' | 'http' | 'httpById' | 'admin' | 'currentAd
 /** The database that a call uses, and what it may do there. */
 export type Rights = {
   /** The database's number; 0 is the default database. */
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly isReadOnly: boolean;
   /** Absent: the whole database. */
   readonly prefixes?: KeyPrefixes | undefined;
@@ -75,5 +75,5 @@ export interface AccessControl extends Pick<CallGuard, 'authorize' | 'admit' | '
   authenticate(credentials: Credentials): Rights | undefined;
   isAdmin(credentials: Credentials): boolean;
   /** Returns a database's id as clients see it: a lowercase UUID. */
-  idOf(database: number): string | undefined;
+  idOf(database: DatabaseNumber): string | undefined;
 }

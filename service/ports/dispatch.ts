@@ -2,7 +2,7 @@
  * The queue dispatch protocol between a node with consumers and the leader, which may be the same node. The leader
  * tracks claims in memory (N-4): a message whose claim is lost is delivered again, unless it is ordered (A-17).
  */
-import type { LogIndex } from '../../base/brand.ts';
+import type { LogIndex, Slot } from '../../base/brand.ts';
 
 /** The sending node numbers its consumers and requests. Deliveries are encoded by `encodeDelivery`. */
 export type DispatchRequest =
@@ -10,7 +10,7 @@ export type DispatchRequest =
       /** Registers a consumer. It already holds `held`, from an earlier leader or through another node. */
       readonly kind: 'start';
       readonly consumer: number;
-      readonly database: number;
+      readonly slot: Slot;
       readonly topic: string;
       /** A delivery that is neither settled nor extended within this time is rejected. */
       readonly claimMs: number;
@@ -32,7 +32,7 @@ export type DispatchRequest =
   | {
       readonly kind: 'extend';
       readonly request: number;
-      readonly database: number;
+      readonly slot: Slot;
       readonly deliveries: readonly Uint8Array[];
       /** Asks for `activity`, which a leader older than 0.4.0 does not send. */
       readonly inspection?: Inspection | undefined;

@@ -1,5 +1,5 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
-import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Entry } from '../../raft/index.ts';
 import type {
   AtomicCommand,
@@ -60,11 +60,11 @@ export interface KeyReads {
   /** `get` reflects exactly the entries up to this index. */
   readonly appliedIndex: LogIndex;
   /** See `Slots.offsetOf`. */
-  offsetOf(database: number): number;
+  offsetOf(database: DatabaseNumber): number;
   /** Synchronous, so all gets in one turn of the event loop see the same state. */
-  get(database: number, key: Uint8Array): StoredEntry | undefined;
+  get(database: DatabaseNumber, key: Uint8Array): StoredEntry | undefined;
   /** Returns undefined unless the key holds an uploaded blob. */
-  findBlob(database: number, key: Uint8Array): StoredBlob | undefined;
+  findBlob(database: DatabaseNumber, key: Uint8Array): StoredBlob | undefined;
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** Opens a snapshot of the current state in which the caller scans only `lists`. The caller must close it. */
@@ -83,23 +83,23 @@ export interface KvReads
   /** Log time. */
   readonly now: number;
   /** So many deleted ranges are still being reclaimed that further ones of this database should wait. */
-  readonly mustAwaitReclaim: (database: number, isUser?: boolean) => boolean;
+  readonly mustAwaitReclaim: (database: DatabaseNumber, isUser?: boolean) => boolean;
   readonly hasIdempotencyKey: (
-    database: number,
+    database: DatabaseNumber,
     key: Uint8Array,
     request?: AtomicCommand,
   ) => boolean;
-  readonly quotaOf: (database: number) => Quota;
+  readonly quotaOf: (database: DatabaseNumber) => Quota;
   /** Some stored entry has a deadline. */
   readonly hasDeadlines: boolean;
   /** Returns false for a database that is dropped, still being loaded, or unknown. */
-  isLive(database: number): boolean;
+  isLive(database: DatabaseNumber): boolean;
   /** Do not retain it: installing a snapshot replaces it. */
   readonly directory: KvStateMachine['catalog']['directory'];
   /** See `Directory.serves`. */
-  serves(database: number): boolean;
+  serves(database: DatabaseNumber): boolean;
   /** Also serves a blob that its key has recently given up. */
-  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined;
+  readBlobChunk(database: DatabaseNumber, blob: number, chunk: number): Uint8Array | undefined;
   /** Opens a snapshot of the current state, which the caller must close. Its scans take the turns of `user`. */
   view(user?: string): ReadView;
   /** Returns what an unapplied entry may change (G-7). */
@@ -149,17 +149,17 @@ export type AppliedWait = {
 export interface ClientReads {
   /** Pays for `count` reads. Returns a promise if the request must wait, which may reject with `RateLimitedError`. */
   admit(
-    database: number,
+    database: DatabaseNumber,
     count: number,
     deadline: MonotonicMs,
     user?: string,
   ): Promise<void> | undefined;
   /** Counts reads that `admit` has paid for. */
-  addAdmitted(database: number, count: number): void;
+  addAdmitted(database: DatabaseNumber, count: number): void;
   /** Counts further reads, such as those of a stream. It never refuses: later requests pay. */
-  add(database: number, count: number, user?: string): void;
+  add(database: DatabaseNumber, count: number, user?: string): void;
   /** Returns 0 if a user's stream may read now, or else when to ask again. */
-  streamDelayMs(database: number, user: string): number;
+  streamDelayMs(database: DatabaseNumber, user: string): number;
 }
 
 export interface Gateway {

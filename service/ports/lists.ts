@@ -1,10 +1,10 @@
 /** Live lists: the first page of a range, as it changes. */
-import type { LogIndex } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex } from '../../base/brand.ts';
 import type { ListedEntry } from '../../storage/index.ts';
 import type { Receiver, Source, WatchParams } from './watch.ts';
 
 export type ListQuery = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Inclusive. */
   readonly start: Uint8Array;
   /** Exclusive. */

@@ -1,5 +1,5 @@
 /** Watches: consistent snapshots of a set of keys, as they change. */
-import type { LogIndex } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex } from '../../base/brand.ts';
 import type { StoredEntry } from '../../storage/index.ts';
 
 /** All watched keys at one applied index, in request order. */
@@ -10,7 +10,7 @@ export type WatchedState = {
 };
 
 export type WatchParams = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Whose shares and rate it uses (U-4). Absent: the backend's. */
   readonly user?: string | undefined;
   readonly keys: readonly Uint8Array[];

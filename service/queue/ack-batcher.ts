@@ -2,6 +2,7 @@
  * Batches the acknowledgements that a database's consumers send in one event loop turn into one log entry. Clients send
  * one for each message, and the leader never holds them back, so an entry for each would slow all other databases.
  */
+import type { Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** A batch is applied without a pause. A larger request is a batch by itself. */
@@ -19,17 +20,17 @@ type Batch = {
 export class AckBatcher {
   readonly #clock: Clock;
   /** By database. */
-  readonly #open = new Map<number, Batch>();
+  readonly #open = new Map<Slot, Batch>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Has the result of `write(deliveries)`. A batch uses its first caller's `write`, and all share its error. */
-  async add(database: number, deliveries: readonly Uint8Array[], write: Write): ReturnType<Write> {
-    const count = this.#open.get(database)?.deliveries.length ?? 0;
-    if (count + deliveries.length > deliveriesMax) this.flush(database);
-    const batch = this.#open.get(database) ?? this.#begin(database, write);
+  async add(slot: Slot, deliveries: readonly Uint8Array[], write: Write): ReturnType<Write> {
+    const count = this.#open.get(slot)?.deliveries.length ?? 0;
+    if (count + deliveries.length > deliveriesMax) this.flush(slot);
+    const batch = this.#open.get(slot) ?? this.#begin(slot, write);
     const start = batch.deliveries.length;
     const end = batch.deliveries.push(...deliveries);
     const failed = await batch.failed;
@@ -37,21 +38,21 @@ export class AckBatcher {
   }
 
   /** Writes the open batch now. Call before a rejection, which must not overtake it. */
-  flush(database: number): void {
-    const batch = this.#open.get(database);
-    this.#open.delete(database);
+  flush(slot: Slot): void {
+    const batch = this.#open.get(slot);
+    this.#open.delete(slot);
     batch?.send();
   }
 
-  #begin(database: number, write: Write): Batch {
+  #begin(slot: Slot, write: Write): Batch {
     const deliveries: Uint8Array[] = [];
     let settle: (result: ReturnType<Write>) => void;
     const failed = new Promise<readonly number[]>((resolve) => {
       settle = resolve;
     });
     const batch = { deliveries, failed, send: (): void => settle(write(deliveries)) };
-    this.#open.set(database, batch);
-    this.#clock.soon(() => this.flush(database));
+    this.#open.set(slot, batch);
+    this.#clock.soon(() => this.flush(slot));
     return batch;
   }
 }

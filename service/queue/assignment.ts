@@ -1,6 +1,6 @@
 /** Assigns the due messages of each queue to its waiting consumers, in short turns, once no grace period forbids that. */
 import { claimsMax } from '../../api/index.ts';
-import { asTerm } from '../../base/brand.ts';
+import { asTerm, type Slot } from '../../base/brand.ts';
 import { Turns } from '../../base/turns.ts';
 import type { Delivery, QueueChange } from '../../storage/index.ts';
 import { commitIndexOf, decodeQueueKey, encodeDelivery, queueNameOf } from '../../storage/index.ts';
@@ -34,7 +34,7 @@ export class Assignment {
   /** An entry of the latest applied term, at or before its first message. */
   #termStart = { term: asTerm(0), index: Infinity };
   /** When the grace period ends, for each slot that was frozen until just now. */
-  readonly #thawing = new Map<number, number>();
+  readonly #thawing = new Map<Slot, number>();
 
   constructor(deps: DispatcherDeps, leadership: Leadership, claims: Claims) {
     this.#deps = deps;
@@ -86,28 +86,28 @@ export class Assignment {
   }
 
   /** While the slot was frozen, its messages changed without a report, and entries had no effect. Leases are inherited anew. */
-  thaw(slot: number): void {
+  thaw(slot: Slot): void {
     const { clock, state } = this.#deps;
     this.#thawing.set(slot, clock.monotonic() + moveGraceMs);
     for (const claim of this.#claims.byKey.values()) {
-      if (claim.database !== slot) continue;
+      if (claim.slot !== slot) continue;
       if (claim.consumer === undefined || isLogged(claim) || !state.holds(claim))
         this.#claims.release(claim);
     }
     for (const queue of this.#queues.values()) {
-      if (queue.database !== slot) continue;
+      if (queue.slot !== slot) continue;
       queue.feed = queue.feed.reopen();
       this.#serveSoon(queue);
     }
   }
 
-  queueOf(database: number, topic: string): DispatchedQueue {
+  queueOf(slot: Slot, topic: string): DispatchedQueue {
     const { clock, state, onFailure } = this.#deps;
-    const name = queueNameOf({ database, topic });
+    const name = queueNameOf({ slot, topic });
     const known = this.#queues.get(name);
     if (known !== undefined) return known;
     const feed = new QueueFeed(
-      { database, topic },
+      { slot, topic },
       {
         clock,
         now: () => Math.max(clock.wall(), state.now),
@@ -118,7 +118,7 @@ export class Assignment {
       },
     );
     const queue: DispatchedQueue = {
-      database,
+      slot,
       name,
       feed,
       consumers: new Set(),
@@ -157,7 +157,7 @@ export class Assignment {
     if (queue.consumers.size + queue.orphanCount > 0) return;
     queue.feed.close();
     this.#queues.delete(queue.name);
-    this.#due.delete(queue.database, queue);
+    this.#due.delete(queue.slot, queue);
     this.#paused.delete(queue);
   }
 
@@ -178,12 +178,12 @@ export class Assignment {
   inherit({ key, attempts }: Delivery): Claim | undefined {
     const leaseMs = this.#deps.state.leaseOf({ key, attempts }) ?? 0;
     if (leaseMs === 0) return undefined;
-    const { database, topic } = decodeQueueKey(key);
-    this.#claims.inherit(this.queueOf(database, topic), [{ key, attempts, leaseMs }]);
+    const { slot, topic } = decodeQueueKey(key);
+    this.#claims.inherit(this.queueOf(slot, topic), [{ key, attempts, leaseMs }]);
     return this.#claims.byKey.get(key);
   }
 
-  isOfThisTerm(key: string, slot: number): boolean {
+  isOfThisTerm(key: string, slot: Slot): boolean {
     const { term, index } = this.#termStart;
     const { slots } = this.#deps.catalog();
     const [database, stamp] = [slots.ownerOf(slot), commitIndexOf(key)];
@@ -195,7 +195,7 @@ export class Assignment {
   }
 
   #serveSoon(queue: DispatchedQueue): void {
-    this.#due.add(queue.database, queue);
+    this.#due.add(queue.slot, queue);
     this.#scheduleTurn();
   }
 
@@ -211,12 +211,12 @@ export class Assignment {
 
   /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
   #serve(queue: DispatchedQueue, workLeft: number): number {
-    const { database, waiting, feed } = queue;
-    if (this.#leadership.frozen.has(database)) return work.queue;
+    const { slot, waiting, feed } = queue;
+    if (this.#leadership.frozen.has(slot)) return work.queue;
     const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
     const isAllowed = (key: string): boolean => {
-      const isUnheld = !this.#thawing.has(database) && (isOpen || this.isOfThisTerm(key, database));
-      if (isUnheld && this.#claims.hasRoom(database)) return true;
+      const isUnheld = !this.#thawing.has(slot) && (isOpen || this.isOfThisTerm(key, slot));
+      if (isUnheld && this.#claims.hasRoom(slot)) return true;
       this.#paused.add(queue);
       return false;
     };

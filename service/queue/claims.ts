@@ -1,10 +1,10 @@
 /** The leader's claims: their leases, each database's share, and the log entries that store or end a claim. */
 import { claimsMax } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import type { Term } from '../../base/brand.ts';
+import type { Slot, Term } from '../../base/brand.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Delivery, InternalCommand } from '../../storage/index.ts';
-import { decodeDelivery, encodeCommand, encodeDelivery } from '../../storage/index.ts';
+import { decodeDelivery, encodeCommand, encodeDelivery, firstSlot } from '../../storage/index.ts';
 import type { DispatchHandlers } from '../ports/dispatch.ts';
 import type {
   Claim,
@@ -53,8 +53,8 @@ export class Claims {
     return this.#byKey;
   }
 
-  hasRoom(database: number): boolean {
-    return this.#shares.hasRoom(database);
+  hasRoom(slot: Slot): boolean {
+    return this.#shares.hasRoom(slot);
   }
 
   clear(): void {
@@ -99,11 +99,11 @@ export class Claims {
   add(consumer: Consumer, message: FoundMessage, isConfirmed: boolean): Claim {
     const { key, attempts, leaseMs } = message;
     const until = this.leaseTime() + consumer.claimMs;
-    const { database } = consumer.queue;
+    const { slot } = consumer.queue;
     const claim: Claim = {
       key,
       attempts,
-      database,
+      slot,
       consumer,
       until,
       untilWallMs: this.#wallExpiryOf(consumer),
@@ -116,7 +116,7 @@ export class Claims {
       mayHaveHolder: isConfirmed,
       isInherited: false,
     };
-    this.#shares.add(database, 1);
+    this.#shares.add(slot, 1);
     this.#byKey.set(key, claim);
     this.#assign(claim, consumer);
     return claim;
@@ -167,13 +167,13 @@ export class Claims {
 
   /** `inherit` is asked for a delivery that has no claim. */
   extend(
-    database: number,
+    slot: Slot,
     deliveries: readonly Uint8Array[],
     inherit: (delivery: Delivery) => Claim | undefined,
   ): readonly number[] {
     const now = this.leaseTime();
     return deliveries.flatMap((bytes, position) => {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       const claim = delivery && (this.#byKey.get(delivery.key) ?? inherit(delivery));
       const consumer = claim?.consumer;
       const isHeld = claim !== undefined && claim.attempts === delivery?.attempts;
@@ -186,7 +186,7 @@ export class Claims {
   release(claim: Claim): void {
     claim.consumer?.claims.delete(claim);
     this.#unlogged.delete(claim);
-    if (this.#byKey.delete(claim.key)) this.#shares.add(claim.database, -1);
+    if (this.#byKey.delete(claim.key)) this.#shares.add(claim.slot, -1);
   }
 
   /** An embedded node shares its thread with its consumers, so time in which that was blocked does not count. */
@@ -221,8 +221,8 @@ export class Claims {
       claim.consumer?.claims.delete(claim);
       claim.consumer = undefined;
     }
-    for (const database of new Set(claims.map((claim) => claim.database))) {
-      const lost = claims.filter((claim) => claim.database === database);
+    for (const slot of new Set(claims.map((claim) => claim.slot))) {
+      const lost = claims.filter((claim) => claim.slot === slot);
       this.#propose(lost, entryOf, () => undefined);
     }
   }
@@ -252,9 +252,9 @@ export class Claims {
     };
   }
 
-  #name(batch: readonly Claim[]): { term: Term; database: number; deliveries: Uint8Array[] } {
+  #name(batch: readonly Claim[]): { term: Term; slot: Slot; deliveries: Uint8Array[] } {
     const { term } = this.#leadership;
-    return { term, database: batch[0]?.database ?? 0, deliveries: batch.map(encodeDelivery) };
+    return { term, slot: batch[0]?.slot ?? firstSlot, deliveries: batch.map(encodeDelivery) };
   }
 
   /** Proposes one entry at a time for the claims of one database, so that the resulting writes never flood the nodes. */
@@ -267,7 +267,7 @@ export class Claims {
     const { term, frozen } = this.#leadership;
     // A message that was settled meanwhile has no claim.
     const left = claims.filter((claim) => this.#byKey.get(claim.key) === claim);
-    if (left[0] === undefined || frozen.has(left[0].database)) {
+    if (left[0] === undefined || frozen.has(left[0].slot)) {
       onDone();
       return;
     }

@@ -2,12 +2,13 @@
  * One queue consumer, on the node that it is connected to: the messages it holds, and its credit for more. It holds a
  * message until this node applies the end of that delivery, so any client on any node may settle it.
  */
+import type { Slot } from '../../base/brand.ts';
 import type { Delivery, QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
 import type { ConsumerIdentity, DispatchRequest } from '../ports/dispatch.ts';
 
 export type ConsumerOptions = {
-  readonly database: number;
+  readonly slot: Slot;
   readonly topic: string;
   /** The most messages that it holds at a time. */
   readonly inFlightMax: number;
@@ -75,11 +76,11 @@ export class QueueConsumer {
 
   /** Records the messages that the client already has: up to `inFlightMax` that this node `holds`, and as many others. */
   resume(holds: (delivery: Delivery) => boolean): void {
-    const { database, inFlightMax, held, identity } = this.options;
+    const { slot, inFlightMax, held, identity } = this.options;
     const unknown = [];
     let isComplete = true;
     for (const bytes of held) {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       if (delivery === undefined) continue;
       if (!holds(delivery)) unknown.push({ bytes, ...delivery });
       else if (this.#held.size < inFlightMax) this.#hold(delivery, bytes);
@@ -91,12 +92,12 @@ export class QueueConsumer {
 
   /** Returns the requests that register this consumer with a new leader. */
   register(): readonly DispatchRequest[] {
-    const { database, topic, claimMs } = this.options;
+    const { slot, topic, claimMs } = this.options;
     this.#credit = 0;
     this.awaitsLeases = false;
     const [held, identity] = [this.deliveries, this.#identity];
     return [
-      { kind: 'start', consumer: this.id, database, topic, claimMs, held, identity },
+      { kind: 'start', consumer: this.id, slot, topic, claimMs, held, identity },
       ...this.takeGrant(),
     ];
   }

@@ -1,4 +1,5 @@
 /** The leader's end of one node's dispatch link. Maps that node's consumer numbers to the dispatcher's consumers. */
+import type { Slot } from '../../base/brand.ts';
 import type {
   Activity,
   ConsumerEnd,
@@ -19,8 +20,8 @@ export type SessionPorts<Consumer> = {
   /** Called when the consumer's node disconnects. */
   readonly orphan: (consumer: Consumer) => void;
   /** Returns the positions of the deliveries that have no claim. */
-  readonly extend: (database: number, deliveries: readonly Uint8Array[]) => readonly number[];
-  readonly inspect: (database: number, inspection: Inspection) => Activity;
+  readonly extend: (slot: Slot, deliveries: readonly Uint8Array[]) => readonly number[];
+  readonly inspect: (slot: Slot, inspection: Inspection) => Activity;
   readonly onClosed: () => void;
 };
 
@@ -58,9 +59,8 @@ export class DispatchSession<Consumer> implements DispatchLink {
 
   #handle(request: DispatchRequest): void {
     if (request.kind === 'extend') {
-      const failed = this.#ports.extend(request.database, request.deliveries);
-      const activity =
-        request.inspection && this.#ports.inspect(request.database, request.inspection);
+      const failed = this.#ports.extend(request.slot, request.deliveries);
+      const activity = request.inspection && this.#ports.inspect(request.slot, request.inspection);
       this.#handlers.onEvent({ kind: 'extended', request: request.request, failed, activity });
       return;
     }

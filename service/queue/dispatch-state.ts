@@ -1,5 +1,5 @@
 /** What the parts of the dispatcher share. */
-import type { LogIndex, Term } from '../../base/brand.ts';
+import type { LogIndex, Slot, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { CatalogReads, Delivery, ReadView } from '../../storage/index.ts';
 import type { ConsumerIdentity, DispatchHandlers } from '../ports/dispatch.ts';
@@ -7,7 +7,7 @@ import type { QueueFeed } from './feed.ts';
 import type { SizeOfRejection } from './rejection-batch.ts';
 
 export type Claim = Delivery & {
-  readonly database: number;
+  readonly slot: Slot;
   /** Undefined while the entry that ends the claim is pending. */
   consumer: Consumer | undefined;
   /** The expiry, in `Claims.leaseTime`. */
@@ -49,7 +49,7 @@ export type Consumer = {
 };
 
 export type DispatchedQueue = {
-  readonly database: number;
+  readonly slot: Slot;
   readonly name: string;
   feed: QueueFeed;
   readonly consumers: Set<Consumer>;
@@ -66,7 +66,7 @@ export type Leadership = {
   /** The term in which this node dispatches; 0 while it does not. */
   term: Term;
   /** The slots that a move has frozen. */
-  frozen: ReadonlySet<number>;
+  frozen: ReadonlySet<Slot>;
   /**
    * The last time at which it may have taken over leases, in `Claims.leaseTime`: by an election, a move or a restore.
    * Their holders may have renewed them until then, so they start again. That compares no two nodes' clocks.

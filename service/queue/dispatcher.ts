@@ -19,7 +19,7 @@
  * own term need none, since no earlier leader can have delivered them.
  */
 import { asTerm } from '../../base/brand.ts';
-import type { Term } from '../../base/brand.ts';
+import type { Slot, Term } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
@@ -108,7 +108,7 @@ export class Dispatcher {
     for (const slot of before) if (!frozen.has(slot)) this.#assignment.thaw(slot);
   }
 
-  #findFrozen(): Set<number> {
+  #findFrozen(): Set<Slot> {
     const { directory, slots } = this.#deps.catalog();
     return new Set(Array.from(directory.frozen, (database) => slots.of(database)));
   }
@@ -158,28 +158,28 @@ export class Dispatcher {
     giveBack: (consumer, deliveries) => this.#giveBack(consumer, deliveries),
     end: (consumer, end) => this.#end(consumer, end),
     orphan: (consumer) => this.#orphan(consumer),
-    extend: (database, deliveries) =>
-      this.#claims.extend(database, deliveries, (delivery) => this.#assignment.inherit(delivery)),
-    inspect: (database, inspection) => {
+    extend: (slot, deliveries) =>
+      this.#claims.extend(slot, deliveries, (delivery) => this.#assignment.inherit(delivery)),
+    inspect: (slot, inspection) => {
       const parts = {
         claims: this.#claims,
         assignment: this.#assignment,
         presence: this.#presence,
         leadership: this.#leadership,
       };
-      return inspect({ ...this.#deps, ...parts }, database, inspection);
+      return inspect({ ...this.#deps, ...parts }, slot, inspection);
     },
   };
 
   #start(request: StartRequest, handlers: DispatchHandlers): Consumer {
-    const { consumer: id, database, topic, claimMs, held, identity } = request;
+    const { consumer: id, slot, topic, claimMs, held, identity } = request;
     const { state } = this.#deps;
-    const queue = this.#assignment.queueOf(database, topic);
+    const queue = this.#assignment.queueOf(slot, topic);
     const claims = new Set<Claim>();
     const consumer: Consumer = { id, queue, claimMs, handlers, claims, credit: 0, identity };
     queue.consumers.add(consumer);
     for (const bytes of held) {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       // Skips settled messages. The first claim wins, unless it belongs to an orphan, which this consumer is resuming.
       if (delivery === undefined || !state.holds(delivery)) continue;
       const claim = this.#claims.byKey.get(delivery.key);
@@ -203,7 +203,7 @@ export class Dispatcher {
     { id, callNumber }: ConsumerIdentity,
     held: readonly Uint8Array[],
   ): void {
-    const { database, latestCalls } = consumer.queue;
+    const { slot, latestCalls } = consumer.queue;
     const known = latestCalls.get(id);
     const knownNumber = known?.identity?.callNumber ?? callNumber;
     if (knownNumber > callNumber) {
@@ -216,13 +216,13 @@ export class Dispatcher {
     known.isReplaced = true;
     this.#assignment.grant(known, 0);
     const leased = [...known.claims].filter(isLogged);
-    if (leased.length > 0) this.#assignment.free(except(leased, database, held));
+    if (leased.length > 0) this.#assignment.free(except(leased, slot, held));
   }
 
   #end(consumer: Consumer, { given, isMoving }: ConsumerEnd): void {
-    const { database } = consumer.queue;
+    const { slot } = consumer.queue;
     this.#passOn(consumer);
-    this.#assignment.free(except([...consumer.claims], database, given));
+    this.#assignment.free(except([...consumer.claims], slot, given));
     for (const claim of consumer.claims) {
       claim.isConfirmed = true;
       claim.error = disconnected;
@@ -235,7 +235,7 @@ export class Dispatcher {
 
   #giveBack(consumer: Consumer, deliveries: readonly Uint8Array[]): void {
     const claims = deliveries.flatMap((bytes) => {
-      const delivery = decodeDelivery(consumer.queue.database, bytes);
+      const delivery = decodeDelivery(consumer.queue.slot, bytes);
       const claim = delivery && this.#claims.byKey.get(delivery.key);
       if (claim?.successors?.includes(consumer) === true) {
         // A logged delivery reaches only one client, so no other handler has the message.
@@ -308,10 +308,10 @@ function isConnected(consumer: Consumer): boolean {
 
 function except(
   claims: readonly Claim[],
-  database: number,
+  slot: Slot,
   deliveries: readonly Uint8Array[],
 ): readonly Claim[] {
-  const keys = new Set(deliveries.map((bytes) => decodeDelivery(database, bytes)?.key));
+  const keys = new Set(deliveries.map((bytes) => decodeDelivery(slot, bytes)?.key));
   return claims.filter(({ key }) => !keys.has(key));
 }
 

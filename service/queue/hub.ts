@@ -7,12 +7,12 @@
 import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { MonotonicMs, NodeId, Term } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs, NodeId, Slot, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { SetMap } from '../../base/set-map.ts';
-import { ChangeCursor } from '../../storage/index.ts';
+import { ChangeCursor, firstOwnerOf } from '../../storage/index.ts';
 import type {
   CatalogReads,
   ChangeSource,
@@ -90,7 +90,7 @@ export class QueueHub {
   readonly #consumers = new Map<number, QueueConsumer>();
   /** A consumer names a slot, and the catalog's changes name the database that owns the slot. */
   readonly #owners = new Map<QueueConsumer, number>();
-  readonly #byDatabase = new SetMap<number, QueueConsumer>();
+  readonly #byDatabase = new SetMap<DatabaseNumber, QueueConsumer>();
   /** By message key. A message has one holder, or briefly two after a leader change. */
   readonly #holders = new Map<string, Set<QueueConsumer>>();
   /** By consumer, while the first of these waits for the disk. The credit of the consumer bounds them. */
@@ -135,7 +135,7 @@ export class QueueHub {
     return { consumers: this.#consumers.size, messages: this.#holders.size };
   }
 
-  consumerCountOf(database: number): number {
+  consumerCountOf(database: DatabaseNumber): number {
     return this.#consumerShares.heldBy(database);
   }
 
@@ -146,11 +146,8 @@ export class QueueHub {
   /** Adds a consumer, which the caller must pass to `end`. Throws `StoppingError` or `OverloadedError`. */
   begin(options: ConsumerOptions): QueueConsumer {
     if (this.#isStopped) throw new StoppingError();
-    const { database, inFlightMax } = options;
-    if (
-      !this.#consumerShares.hasRoom(database) ||
-      !this.#claimShares.hasRoom(database, inFlightMax)
-    ) {
+    const { slot, inFlightMax } = options;
+    if (!this.#consumerShares.hasRoom(slot) || !this.#claimShares.hasRoom(slot, inFlightMax)) {
       throw new OverloadedError(
         `too many consumers on this node: this database is at its share of ${queueLimits.consumersMax}, with ${queueLimits.claimsMax} messages in flight in total`,
       );
@@ -159,7 +156,7 @@ export class QueueHub {
     this.#nextId += 1;
     this.#count(options, 1);
     this.#consumers.set(consumer.id, consumer);
-    const owner = this.#deps.catalog().slots.ownerOf(database);
+    const owner = this.#deps.catalog().slots.ownerOf(slot);
     this.#owners.set(consumer, owner);
     this.#byDatabase.add(owner, consumer);
     consumer.resume(this.#deps.holds);
@@ -179,11 +176,11 @@ export class QueueHub {
     this.#owners.delete(consumer);
     this.#consumers.delete(consumer.id);
     this.#byDatabase.delete(owner, consumer);
-    this.acks.flush(consumer.options.database);
+    this.acks.flush(consumer.options.slot);
     this.#count(consumer.options, -1);
     for (const key of consumer.keys) this.#release(consumer, key);
     const isLeased = (bytes: Uint8Array): boolean => {
-      const delivery = decodeDelivery(consumer.options.database, bytes);
+      const delivery = decodeDelivery(consumer.options.slot, bytes);
       return delivery !== undefined && this.#isLeased(delivery);
     };
     const given = hasLeft ? consumer.given.filter((bytes) => !isLeased(bytes)) : consumer.given;
@@ -203,8 +200,8 @@ export class QueueHub {
 
   /** Returns unprocessed deliveries to the leader, for other consumers. */
   giveBack(consumer: QueueConsumer, deliveries: readonly Uint8Array[]): void {
-    const { database } = consumer.options;
-    const known = deliveries.flatMap((bytes) => decodeDelivery(database, bytes) ?? []);
+    const { slot } = consumer.options;
+    const known = deliveries.flatMap((bytes) => decodeDelivery(slot, bytes) ?? []);
     this.#giveBack(consumer, consumer.drop(known));
     this.#send(consumer.takeGrant());
   }
@@ -213,7 +210,7 @@ export class QueueHub {
   confirm({ options }: QueueConsumer, deliveries: readonly Uint8Array[]): void {
     if (options.claimMs <= unconfirmedGraceMs) return;
     // No extension has the number 0, so the response is ignored.
-    this.#send([{ kind: 'extend', request: 0, database: options.database, deliveries }]);
+    this.#send([{ kind: 'extend', request: 0, slot: options.slot, deliveries }]);
   }
 
   /** Asks the leader to end leases whose messages reached no client. If that fails, the leases run out. */
@@ -232,10 +229,10 @@ export class QueueHub {
 
   /** Resumes the deliveries of one queue like a consumer, and gives them back once a leader knows that. */
   async #returnLeases(deliveries: readonly Delivery[]): Promise<void> {
-    const { database, topic } = decodeQueueKey(deliveries[0]?.key ?? '');
+    const { slot, topic } = decodeQueueKey(deliveries[0]?.key ?? '');
     const held = deliveries.map(encodeDelivery);
     const consumer = this.begin({
-      database,
+      slot,
       topic,
       inFlightMax: held.length,
       claimMs: returnMsMax,
@@ -244,45 +241,45 @@ export class QueueHub {
       onUpdate: () => undefined,
     });
     const deadline = asMonotonicMs(this.#deps.clock.monotonic() + returnMsMax);
-    if (await this.#ask({ database, deliveries: [] }, deadline)) this.giveBack(consumer, held);
+    if (await this.#ask({ slot, deliveries: [] }, deadline)) this.giveBack(consumer, held);
     this.end(consumer, true);
   }
 
   /** False also if this node does not have one of the messages yet. */
-  areUnordered(database: number, deliveries: readonly Uint8Array[]): boolean {
+  areUnordered(slot: Slot, deliveries: readonly Uint8Array[]): boolean {
     const { holds, leaseOf } = this.#deps;
     return deliveries.every((bytes) => {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       return delivery === undefined || (holds(delivery) && leaseOf(delivery) === undefined);
     });
   }
 
   /** Renews the claims on these deliveries. Returns the positions of those without one. Throws `NoLeaderError`. */
   async extend(
-    database: number,
+    slot: Slot,
     deliveries: readonly Uint8Array[],
     deadline: MonotonicMs,
   ): Promise<readonly number[]> {
-    if (!this.#extensionShares.hasRoom(database)) {
+    if (!this.#extensionShares.hasRoom(slot)) {
       throw new OverloadedError(
         'too many extensions are waiting for the leader: this database is at its share',
       );
     }
-    const response = await this.#ask({ database, deliveries }, deadline);
+    const response = await this.#ask({ slot, deliveries }, deadline);
     if (response === undefined) throw this.#isStopped ? new StoppingError() : new NoLeaderError();
     return response.failed;
   }
 
   /** Returns undefined if the leader cannot say in time. Leaves the caller half of the time until `deadline`. */
   async inspect(
-    database: number,
+    slot: Slot,
     inspection: Inspection,
     deadline: MonotonicMs,
   ): Promise<Activity | undefined> {
-    if (this.#isStopped || !this.#extensionShares.hasRoom(database)) return undefined;
+    if (this.#isStopped || !this.#extensionShares.hasRoom(slot)) return undefined;
     const now = this.#deps.clock.monotonic();
     const until = asMonotonicMs(now + Math.min(inspectMsMax, (deadline - now) / 2));
-    return (await this.#ask({ database, deliveries: [], inspection }, until))?.activity;
+    return (await this.#ask({ slot, deliveries: [], inspection }, until))?.activity;
   }
 
   /** Repeats the request on each new link. Resolves with undefined at the deadline, or when this node stops. */
@@ -291,7 +288,7 @@ export class QueueHub {
     deadline: MonotonicMs,
   ): Promise<Extended | undefined> {
     const { clock } = this.#deps;
-    const { database } = fields;
+    const { slot } = fields;
     const id = this.#nextId;
     this.#nextId += 1;
     const request: Extend = { kind: 'extend', request: id, ...fields };
@@ -299,11 +296,11 @@ export class QueueHub {
       const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => settle(undefined));
       const settle = (response: Extended | undefined): void => {
         timer.cancel();
-        if (this.#extensions.delete(id)) this.#extensionShares.add(database, -1);
+        if (this.#extensions.delete(id)) this.#extensionShares.add(slot, -1);
         resolve(response);
       };
       this.#extensions.set(id, { request, settle });
-      this.#extensionShares.add(database, 1);
+      this.#extensionShares.add(slot, 1);
       if (this.#link === undefined) this.#connect();
       else this.#link.link.send([request]);
     });
@@ -352,9 +349,9 @@ export class QueueHub {
   }
 
   /** Counts a consumer in, or with -1 out. */
-  #count({ database, inFlightMax }: ConsumerOptions, sign: 1 | -1): void {
-    this.#consumerShares.add(database, sign);
-    this.#claimShares.add(database, sign * inFlightMax);
+  #count({ slot, inFlightMax }: ConsumerOptions, sign: 1 | -1): void {
+    this.#consumerShares.add(slot, sign);
+    this.#claimShares.add(slot, sign * inFlightMax);
   }
 
   #trackLeader(): void {
@@ -425,7 +422,7 @@ export class QueueHub {
       return;
     }
     const deadline = asMonotonicMs(clock.monotonic() + applyMsMax);
-    const slot = this.#consumers.get(event.consumer)?.options.database;
+    const slot = this.#consumers.get(event.consumer)?.options.slot;
     // Below this version, a lease that appears later may be another consumer's.
     const ownsLeases = gateway.state.clusterVersion >= featureVersions.orderedLeases;
     gateway.whenApplied(event.appliedIndex, { deadline }).then(
@@ -472,9 +469,11 @@ export class QueueHub {
       for (const [each, link] of waiting)
         if (this.#link === link) this.#acceptWhenCached(each, link);
     };
-    void found.retry(consumer.options, again).catch((error: unknown) => {
-      if (!(error instanceof ViewEndedError)) throw error;
-    });
+    void found
+      .retry({ database: firstOwnerOf(consumer.options.slot) }, again)
+      .catch((error: unknown) => {
+        if (!(error instanceof ViewEndedError)) throw error;
+      });
   }
 
   #accept(
@@ -497,7 +496,7 @@ export class QueueHub {
 
   /** Decodes a delivery. Returns undefined unless the message is still at that attempt in this node's state. */
   #find({ options }: QueueConsumer, bytes: Uint8Array): Delivery | undefined {
-    const delivery = decodeDelivery(options.database, bytes);
+    const delivery = decodeDelivery(options.slot, bytes);
     return delivery !== undefined && this.#deps.holds(delivery) ? delivery : undefined;
   }
 
@@ -526,7 +525,7 @@ export class QueueHub {
   #onReplaced(): void {
     for (const consumer of this.#consumers.values()) {
       for (const bytes of consumer.applied) {
-        const delivery = decodeDelivery(consumer.options.database, bytes);
+        const delivery = decodeDelivery(consumer.options.slot, bytes);
         if (delivery === undefined || this.#deps.holds(delivery)) continue;
         consumer.onChanged({ key: delivery.key, attempts: undefined });
         this.#release(consumer, delivery.key);

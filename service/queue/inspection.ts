@@ -1,4 +1,5 @@
 /** Reports to `Peek` and `Stats` what only the leader knows: which queues have consumers, and which messages run. */
+import type { Slot } from '../../base/brand.ts';
 import type { Delivery } from '../../storage/index.ts';
 import { decodeDelivery, decodeQueueKey, queueNameOf } from '../../storage/index.ts';
 import type { Activity, Inspection } from '../ports/dispatch.ts';
@@ -14,11 +15,7 @@ type Parts = Pick<DispatcherDeps, 'clock' | 'state'> & {
   readonly leadership: Leadership;
 };
 
-export function inspect(
-  parts: Parts,
-  database: number,
-  { topics, deliveries }: Inspection,
-): Activity {
+export function inspect(parts: Parts, slot: Slot, { topics, deliveries }: Inspection): Activity {
   const activity: Record<keyof Activity, number[]> = {
     withConsumer: [],
     withoutConsumer: [],
@@ -27,15 +24,15 @@ export function inspect(
     delayed: [],
   };
   for (const [position, topic] of topics.entries()) {
-    const name = queueNameOf({ database, topic });
+    const name = queueNameOf({ slot, topic });
     const isRegistered = (parts.assignment.queues.get(name)?.consumers.size ?? 0) > 0;
-    const hasConsumer = isRegistered || parts.presence.hasConsumer(database, name);
+    const hasConsumer = isRegistered || parts.presence.hasConsumer(slot, name);
     if (hasConsumer !== undefined)
       activity[hasConsumer ? 'withConsumer' : 'withoutConsumer'].push(position);
   }
   for (const [position, bytes] of deliveries.entries()) {
-    const delivery = decodeDelivery(database, bytes);
-    const state = delivery && stateOf(parts, database, delivery);
+    const delivery = decodeDelivery(slot, bytes);
+    const state = delivery && stateOf(parts, slot, delivery);
     if (state !== undefined) activity[state].push(position);
   }
   return activity;
@@ -44,7 +41,7 @@ export function inspect(
 /** Returns undefined if the attempt has ended, or a consumer may yet report that it holds the message. */
 function stateOf(
   parts: Parts,
-  database: number,
+  slot: Slot,
   delivery: Delivery,
 ): 'running' | 'due' | 'delayed' | undefined {
   const { clock, state, claims, assignment, presence, leadership } = parts;
@@ -56,7 +53,6 @@ function stateOf(
   const leaseMs = state.leaseOf(delivery) ?? 0;
   if (leaseMs > 0 && claims.leaseTime() < leadership.inheritedAt + leaseMs) return 'running';
   const mayBeReported =
-    presence.isMoving(database) ||
-    (presence.isLeaderNew && !assignment.isOfThisTerm(key, database));
+    presence.isMoving(slot) || (presence.isLeaderNew && !assignment.isOfThisTerm(key, slot));
   return !mayBeReported && state.holds(delivery) ? 'due' : undefined;
 }

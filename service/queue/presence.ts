@@ -2,6 +2,7 @@
  * What the leader knows of consumers that are not registered at this moment: a polling consumer between two calls, and
  * the consumers that have yet to report after an election or a move. Only `Peek` and `Stats` depend on it.
  */
+import type { Slot } from '../../base/brand.ts';
 import { consumersMax } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 
@@ -15,7 +16,7 @@ export class Presence {
   #overflowsUntil = 0;
   #isNewUntil = 0;
   /** Until when a slot's consumers may still be following a move; `Infinity` while the slot is frozen. */
-  readonly #moving = new Map<number, number>();
+  readonly #moving = new Map<Slot, number>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -26,12 +27,12 @@ export class Presence {
     return this.#clock.monotonic() < this.#isNewUntil;
   }
 
-  isMoving(slot: number): boolean {
+  isMoving(slot: Slot): boolean {
     return this.#clock.monotonic() < (this.#moving.get(slot) ?? 0);
   }
 
   /** Whether a queue without a registered consumer has a consumer; undefined if that is unknown. */
-  hasConsumer(slot: number, name: string): boolean | undefined {
+  hasConsumer(slot: Slot, name: string): boolean | undefined {
     const now = this.#clock.monotonic();
     if (now < (this.#expected.get(name) ?? 0)) return true;
     return this.isLeaderNew || this.isMoving(slot) || now < this.#overflowsUntil
@@ -45,7 +46,7 @@ export class Presence {
   }
 
   /** Takes all slots that are frozen now. */
-  onFrozen(slots: ReadonlySet<number>): void {
+  onFrozen(slots: ReadonlySet<Slot>): void {
     const now = this.#clock.monotonic();
     for (const [slot, until] of this.#moving) {
       if (until <= now) this.#moving.delete(slot);

@@ -5,6 +5,7 @@
  * A retry moves a message to a later key. The search therefore misses none if it goes back to the first message whose
  * acknowledgement failed. A release moves a held message among the others, so those are searched last.
  */
+import type { Slot } from '../../base/brand.ts';
 import { DatabaseMovingError, OutcomeUnknownError, queueLimits } from '../../api/index.ts';
 import type { QueueName, ReadView, StoredMessage } from '../../storage/index.ts';
 import {
@@ -33,7 +34,7 @@ export type RemovalPorts = {
   /** Reads this node's state. With `isStrong`, that has every acknowledged write. */
   readonly read: (
     isStrong: boolean,
-    read: (view: ReadView, slot: number) => Promise<Page>,
+    read: (view: ReadView, slot: Slot) => Promise<Page>,
   ) => Promise<Page>;
   /** Returns the positions of the stale deliveries. */
   readonly acknowledge: (deliveries: readonly Uint8Array[]) => Promise<readonly number[]>;
@@ -70,7 +71,7 @@ export async function removeMessages(removal: Removal, ports: RemovalPorts): Pro
         headsFrom,
       } = await ports.read(
         isStrong,
-        async (view, database) => await readPage(view, { database, topic }, from),
+        async (view, slot) => await readPage(view, { slot, topic }, from),
       );
       const found = items.filter(({ key }) => matches(key));
       const deliveries = found.map(({ key, record }) =>

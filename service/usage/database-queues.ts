@@ -5,6 +5,7 @@
  * The queues are served by deficit round robin (Shreedhar and Varghese, 1995), one round in each turn of the event loop.
  * So a busy node does other work between rounds, and a node that only waits for a disk or a peer runs them back to back.
  */
+import type { DatabaseNumber } from '../../base/brand.ts';
 import { writesInFlightMax } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare, partyKeyOf } from '../../base/fair-share.ts';
@@ -34,7 +35,7 @@ export type Waiter = {
 
 type Queue = {
   readonly key: number | string;
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly user: string | undefined;
   /** All waiters with their timeouts, in order of arrival. Never empty. */
   readonly waiters: Map<Waiter, Timer>;
@@ -62,12 +63,12 @@ export class DatabaseQueues {
   }
 
   /** True if a new request must wait behind others, or for the rate limit. */
-  mustWait(database: number, user?: string): boolean {
+  mustWait(database: DatabaseNumber, user?: string): boolean {
     const queue = this.#queues.get(partyKeyOf(database, user));
     return (queue?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database, 0, user) > 0;
   }
 
-  add(database: number, deadline: number, waiter: Waiter): void {
+  add(database: DatabaseNumber, deadline: number, waiter: Waiter): void {
     // The other half of the time is for the request itself.
     const waitMs = Math.max(0, Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2));
     const { user } = waiter;
@@ -197,7 +198,7 @@ export class DatabaseQueues {
   }
 }
 
-function emptyQueue(database: number, user: string | undefined): Queue {
+function emptyQueue(database: DatabaseNumber, user: string | undefined): Queue {
   return {
     key: partyKeyOf(database, user),
     database,

@@ -5,6 +5,7 @@
  * Users take only from the upper half of the bucket, so the backend always finds tokens. What a user takes beyond that is
  * the user's own debt (user-debts.ts), which is paid from the same half.
  */
+import type { DatabaseNumber } from '../../base/brand.ts';
 import { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvReads } from '../ports/gateway.ts';
@@ -34,21 +35,21 @@ type Bucket = {
 export class RateLimit {
   readonly #clock: Clock;
   readonly #unit: string;
-  readonly #perSecondOf: (database: number) => number;
+  readonly #perSecondOf: (database: DatabaseNumber) => number;
   readonly #buckets = new Map<number, Bucket>();
   /** The refusals of those among them that have had any. */
   readonly #refused = new Map<number, number>();
   #pruneAtSize = bucketsMin;
 
   /** `unit` completes "its limit of 100 ...". `perSecondOf` returns 0 for no limit. */
-  constructor(clock: Clock, unit: string, perSecondOf: (database: number) => number) {
+  constructor(clock: Clock, unit: string, perSecondOf: (database: DatabaseNumber) => number) {
     this.#clock = clock;
     this.#unit = unit;
     this.#perSecondOf = perSecondOf;
   }
 
   /** Returns the milliseconds until there is a token, if others first take `ahead`. */
-  delayMs(database: number, ahead = 0, user?: string): number {
+  delayMs(database: DatabaseNumber, ahead = 0, user?: string): number {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return 0;
     const { tokens, debts, credit } = this.#fill(database, perSecond);
@@ -61,7 +62,7 @@ export class RateLimit {
   }
 
   /** Streams yield to requests: they wake a little later, and stop at half of the bound on debts. */
-  streamDelayMs(database: number, user: string): number {
+  streamDelayMs(database: DatabaseNumber, user: string): number {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return 0;
     const { debts } = this.#fill(database, perSecond);
@@ -70,7 +71,7 @@ export class RateLimit {
   }
 
   /** `isRequest` is false for the further cost of a request or a stream. */
-  take(database: number, cost: number, user?: string, isRequest = true): void {
+  take(database: DatabaseNumber, cost: number, user?: string, isRequest = true): void {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return;
     const bucket = this.#fill(database, perSecond);
@@ -87,12 +88,12 @@ export class RateLimit {
     debts.add(user, cost - spare, perSecond);
   }
 
-  isLimited(database: number): boolean {
+  isLimited(database: DatabaseNumber): boolean {
     return this.#perSecondOf(database) > 0;
   }
 
   /** Counts a refusal, and returns its error. */
-  refuse(database: number, user?: string): RateLimitedError {
+  refuse(database: DatabaseNumber, user?: string): RateLimitedError {
     if (this.#buckets.has(database)) this.#refused.set(database, this.refusedCount(database) + 1);
     const who =
       user === undefined
@@ -103,7 +104,7 @@ export class RateLimit {
     );
   }
 
-  refusedCount(database: number): number {
+  refusedCount(database: DatabaseNumber): number {
     return this.#refused.get(database) ?? 0;
   }
 
@@ -111,7 +112,7 @@ export class RateLimit {
     return this.#refused.keys();
   }
 
-  #fill(database: number, perSecond: number): Bucket {
+  #fill(database: DatabaseNumber, perSecond: number): Bucket {
     const now = this.#clock.monotonic();
     const bucket = this.#buckets.get(database) ?? this.#add(database, perSecond, now);
     const earned = ((now - bucket.filledAt) * perSecond) / 1000;
@@ -128,7 +129,7 @@ export class RateLimit {
     return bucket;
   }
 
-  #add(database: number, tokens: number, filledAt: number): Bucket {
+  #add(database: DatabaseNumber, tokens: number, filledAt: number): Bucket {
     if (this.#buckets.size >= this.#pruneAtSize) {
       for (const other of this.#buckets.keys()) {
         if (this.isLimited(other)) continue;

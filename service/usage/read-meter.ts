@@ -1,4 +1,5 @@
 /** Counts what clients read from each database on this node, and holds it to `Quota.readsPerSecond`. */
+import type { DatabaseNumber } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ClientReads, KvReads } from '../ports/gateway.ts';
 import { DatabaseQueues } from './database-queues.ts';
@@ -16,13 +17,14 @@ export class ReadMeter implements ClientReads {
   readonly #queues: DatabaseQueues;
 
   constructor({ clock, state }: ReadMeterDeps) {
-    const perSecondOf = (database: number): number => state.quotaOf(database).readsPerSecond;
+    const perSecondOf = (database: DatabaseNumber): number =>
+      state.quotaOf(database).readsPerSecond;
     this.rate = new RateLimit(clock, 'reads per second on each node', perSecondOf);
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
   admit(
-    database: number,
+    database: DatabaseNumber,
     count: number,
     deadline: number,
     user?: string,
@@ -34,17 +36,17 @@ export class ReadMeter implements ClientReads {
     return undefined;
   }
 
-  addAdmitted(database: number, count: number): void {
+  addAdmitted(database: DatabaseNumber, count: number): void {
     this.unreported.set(database, (this.unreported.get(database) ?? 0) + count);
   }
 
-  add(database: number, count: number, user?: string): void {
+  add(database: DatabaseNumber, count: number, user?: string): void {
     if (count <= 0) return;
     this.rate.take(database, count, user, false);
     this.addAdmitted(database, count);
   }
 
-  streamDelayMs(database: number, user: string): number {
+  streamDelayMs(database: DatabaseNumber, user: string): number {
     return this.rate.streamDelayMs(database, user);
   }
 
@@ -53,7 +55,7 @@ export class ReadMeter implements ClientReads {
     this.#queues.flush();
   }
 
-  #wait(database: number, count: number, deadline: number, user?: string): Promise<void> {
+  #wait(database: DatabaseNumber, count: number, deadline: number, user?: string): Promise<void> {
     const { rate } = this;
     return new Promise((resolve, reject) => {
       this.#queues.add(database, deadline, {

@@ -2,7 +2,7 @@
  * Adds this node's counts of reads to the replicated totals. A report whose outcome is unknown is dropped, so a total
  * is never too high.
  */
-import { asMonotonicMs } from '../../base/brand.ts';
+import { asMonotonicMs, type DatabaseNumber } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { clusterVersionOf } from '../../storage/index.ts';
@@ -63,7 +63,7 @@ export class ReadReporter {
   }
 
   async #send(
-    reads: readonly { readonly database: number; readonly count: number }[],
+    reads: readonly { readonly database: DatabaseNumber; readonly count: number }[],
     waitMs: number,
   ): Promise<void> {
     const { clock, gateway } = this.#deps;

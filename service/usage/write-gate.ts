@@ -8,6 +8,7 @@
  *
  * A user has a queue, a share and a part of the rate of their own (U-4).
  */
+import type { DatabaseNumber } from '../../base/brand.ts';
 import { OverloadedError } from '../../api/index.ts';
 import type { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -30,7 +31,7 @@ const oneWrite = { writes: 1, checks: 0, bytes: 0 };
 /** A write that the gate has weighed. */
 export type GatedWrite = {
   readonly command: ClientCommand;
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly user: string | undefined;
   /** See `Waiter`. */
   readonly tokens: number | undefined;
@@ -56,7 +57,8 @@ export class WriteGate {
   readonly #credits = new Map<TaskName, number>();
 
   constructor({ clock, state }: WriteGateDeps) {
-    const perSecondOf = (database: number): number => state.quotaOf(database).writesPerSecond;
+    const perSecondOf = (database: DatabaseNumber): number =>
+      state.quotaOf(database).writesPerSecond;
     this.#state = state;
     this.rate = new RateLimit(clock, 'writes per second', perSecondOf);
     this.#repeats = new RateLimit(clock, 'repeats per second', perSecondOf);
@@ -139,7 +141,7 @@ export class WriteGate {
   }
 
   /** A lone database takes no turns: they would split its batches, which costs throughput on a slow disk. */
-  #crowdsOthers(database: number, user?: string): boolean {
+  #crowdsOthers(database: DatabaseNumber, user?: string): boolean {
     const held = this.#inFlight.heldBy(database, user);
     return held >= unitsPerRound && held < this.#inFlight.total;
   }

@@ -20,10 +20,10 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type {
   CatalogReads,
-  ChangeRange,
   ChangeReads,
   ChangesRead,
   CommittedChanges,
+  SlotRange,
   WatchedRanges,
 } from '../../storage/index.ts';
 import type {
@@ -79,10 +79,12 @@ type Reader = {
 type SharedRead = {
   readonly changes: ChangeReads;
   readonly newest: LogIndex;
-  readonly range: ChangeRange;
+  readonly range: SlotRange;
   readonly after: LogIndex;
   readonly found: ChangesRead;
 };
+
+type SlotParams = Omit<ChangesParams, 'range'> & { readonly range: SlotRange };
 
 export class ChangesHub implements ChangesPort {
   readonly #deps: ChangesHubDeps;
@@ -160,7 +162,7 @@ export class ChangesHub implements ChangesPort {
     const { database } = asked.range;
     const since =
       asked.since === undefined ? undefined : asLogIndex(slots.indexAt(database, asked.since));
-    const params = { ...asked, since, range: slots.resolve(asked.range) };
+    const params = { ...asked, since, range: inSlot(asked.range, slots) };
     const { signal, checkAccess, isCaughtUp } = params;
     const begin = this.#requireChangeLog(database);
     if (since !== undefined && since > begin.newest) {
@@ -253,7 +255,7 @@ export class ChangesHub implements ChangesPort {
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
   async #readBatch(
-    { range, signal, checkAccess }: ChangesParams,
+    { range, signal, checkAccess }: SlotParams,
     reader: Reader,
   ): Promise<Extract<ChangeStreamEvent, { kind: 'commits' | 'resync' }>> {
     const { clock } = this.#deps;
@@ -299,7 +301,7 @@ export class ChangesHub implements ChangesPort {
   }
 
   /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
-  #readShared(changes: ChangeReads, range: ChangeRange, reader: Reader): ChangesRead {
+  #readShared(changes: ChangeReads, range: SlotRange, reader: Reader): ChangesRead {
     const after = reader.position;
     const { newest } = changes;
     const last = this.#lastRead;
@@ -386,7 +388,7 @@ export class ChangesHub implements ChangesPort {
       delivered: position,
       readMs: 0,
     };
-    const stored = this.#deps.catalog().slots.resolve(range);
+    const stored = inSlot(range, reader.slots);
     const marks = this.#deps.watchedRanges.watch(stored, () => {
       // An idle reader has missed nothing before this write, so it skips ahead.
       reader.delivered = this.#deliveredUpTo(reader);
@@ -419,9 +421,16 @@ export class ChangesHub implements ChangesPort {
   }
 }
 
-function isSameRange(a: ChangeRange, b: ChangeRange): boolean {
+function inSlot(
+  { database, start, end }: ChangesParams['range'],
+  slots: Reader['slots'],
+): SlotRange {
+  return { slot: slots.of(database), start, end };
+}
+
+function isSameRange(a: SlotRange, b: SlotRange): boolean {
   const differences = Buffer.compare(a.start, b.start) || Buffer.compare(a.end, b.end);
-  return a.database === b.database && differences === 0;
+  return a.slot === b.slot && differences === 0;
 }
 
 /** Returns true if no entry of this log has the client's versionstamp. The versionstamp 0 precedes every log. */
@@ -441,7 +450,7 @@ function stampCommits(found: ChangesRead, stampOf: (index: LogIndex) => LogIndex
 
 /** Returns the first range deletion, if the client would not understand it. */
 function findUnwanted(
-  { rangeDeletes }: ChangesParams,
+  { rangeDeletes }: SlotParams,
   commits: readonly CommittedChanges[],
 ): CommittedChanges | undefined {
   if (rangeDeletes === true) return undefined;
@@ -450,7 +459,7 @@ function findUnwanted(
 
 /** Like `findUnwanted`, for the commit that follows `since`. */
 function findUnwantedAtStart(
-  params: ChangesParams,
+  params: SlotParams,
   changes: ChangeReads,
 ): CommittedChanges | undefined {
   const { range, since, rangeDeletes } = params;

@@ -184,8 +184,8 @@ export class ListGroup {
     requireServed(gateway.state, query.database);
     const index = gateway.state.indexOfRange(query);
     const isBuilding = index?.state === 'building';
-    const range = catalog().slots.resolve(query);
-    const marks = watchedPages.watch(range, isBuilding ? undefined : index, this.onChanged);
+    const slot = catalog().slots.of(query.database);
+    const marks = watchedPages.watch(query, slot, isBuilding ? undefined : index, this.onChanged);
     this.#marks?.close();
     this.#marks = marks;
     if (isBuilding) return 'building';

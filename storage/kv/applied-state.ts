@@ -7,7 +7,7 @@
  */
 import { featureVersions } from '../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
-import { asLogIndex, asSlot } from '../../base/brand.ts';
+import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import { readThreads } from '../../base/read-threads.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
@@ -171,7 +171,7 @@ export class AppliedState {
       engine: () => hostOf(deps.directory.engine),
       find: (database, name) =>
         stored.indexes.set.findByName(stored.catalog.slots.of(database), name),
-      entryCountOf: (slot) => stored.sizes.of(asSlot(slot))?.estimate?.entries,
+      entryCountOf: (slot) => stored.sizes.of(slot)?.estimate?.entries,
     });
     this.#applied = stored.mark;
     this.#checkpointed = stored.mark.index;
@@ -354,7 +354,7 @@ export class AppliedState {
 
   /** Returns the first entries of `range` if the list cache for its encoding has them all. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
-    const span = spanOf(this.executor.catalog.slots.resolve(range));
+    const span = spanOf(range, this.executor.catalog.slots.of(range.database));
     // Indexes are not cached, and the page of a wider list would show this one as empty (Y-9).
     if (indexOfSpan(this.executor.indexes.set, span) !== undefined) return undefined;
     return this.#listCacheFor(range.encoding).find(span, limit, this.#applied.now);

@@ -5,6 +5,7 @@
  *
  * Clients see the rejection messages, which copy Deno KV's verbatim.
  */
+import type { Slot } from '../../base/brand.ts';
 import type { Tally } from './commands/mutation-effects.ts';
 import { mutationOf } from './commands/mutations.ts';
 import { CommitDraft } from './commit-draft.ts';
@@ -47,19 +48,19 @@ export function refused(refusal: Refusal): AtomicOutcome {
 export const databaseNotFound = rejected('The database does not exist; it was dropped.');
 
 /** With `hasRawValues`, the outcome may have `largeValues`. */
-type AtomicAt = QueueCommitAt & { readonly hasRawValues?: boolean };
+type AtomicAt = QueueCommitAt & { readonly slot: Slot; readonly hasRawValues?: boolean };
 
 /** Evaluates `command` against `stored`, treating expired records as absent (N-3). Does not handle separate commits. */
 export function executeAtomic(
   command: AtomicCommand,
-  { versionstamp, now, hasRawValues = false, keepsDueTimes }: AtomicAt,
+  { slot, versionstamp, now, hasRawValues = false, keepsDueTimes }: AtomicAt,
   stored: FindRecord,
   heads = stored,
 ): AtomicOutcome {
   const stampText = formatVersionstamp(versionstamp);
   const draft = new CommitDraft(stampText, now, stored);
   const { writes } = draft;
-  const prefix = userDataPrefix(command.database);
+  const prefix = userDataPrefix(slot);
   const checked =
     command.checks.length > cachedChecksMax ? new CommitDraft(stampText, now, heads) : draft;
   const failedChecks: number[] = [];
@@ -71,7 +72,7 @@ export function executeAtomic(
     if (!passes) failedChecks.push(at);
   }
   const queues = findQueueCommit(command, { versionstamp, now, keepsDueTimes }, { stored, writes });
-  const failedAcknowledgements = queues?.findStale(command) ?? [];
+  const failedAcknowledgements = queues?.findStale(command, slot) ?? [];
   if (failedAcknowledgements.length > 0) {
     const result = { kind: 'conflict', failedChecks, failedAcknowledgements } as const;
     return { result, writes: noWrites };
@@ -80,7 +81,7 @@ export function executeAtomic(
     return { result: { kind: 'conflict', failedChecks }, writes: noWrites };
 
   const tally: Tally = { readBytes: 0, reportedBytes: 0, values: [], missingEntries: [] };
-  const commit = { database: command.database, prefix, stampText, now, hasRawValues, draft, tally };
+  const commit = { slot, prefix, stampText, now, hasRawValues, draft, tally };
   let position = 0;
   for (const mutation of command.mutations) {
     const key = prefix + textOfBytes(mutation.key);
@@ -91,7 +92,7 @@ export function executeAtomic(
   const { values, counters } = tally;
   if (tally.missingEntries.length > 0 || tally.outOfBounds)
     return { result: conflictOf({ failedChecks, ...tally }), writes: noWrites };
-  const message = queues?.execute(command);
+  const message = queues?.execute(command, slot);
   if (message !== undefined) return rejected(message);
   const reported = command.returnsValues === true ? { values } : {};
   const { deletedRanges, blobOwners, largeValues } = draft;

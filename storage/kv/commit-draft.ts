@@ -1,6 +1,6 @@
 /** The writes of one atomic operation so far. Each mutation reads the state through it, and so sees the earlier ones. */
 import type { Value } from '../../api/model/index.ts';
-import type { WallMs } from '../../base/brand.ts';
+import type { Slot, WallMs } from '../../base/brand.ts';
 import { findBlobIn, findOwnedBlob } from './blobs/blob-record.ts';
 import type { FindRecord } from './effects.ts';
 import { wholeRecord } from './memtable/large-record.ts';
@@ -89,14 +89,10 @@ export class CommitDraft {
   /** Gives a complete upload to `key`, in place of any inline blob. Returns a rejection message otherwise. */
   setBlob(
     key: KeyText,
-    {
-      database,
-      blob,
-      bytes,
-    }: { readonly database: number; readonly blob: number; readonly bytes: number },
+    { slot, blob, bytes }: { readonly slot: Slot; readonly blob: number; readonly bytes: number },
     deadline: number | undefined,
   ): string | undefined {
-    const upload = findBlobIn(database, blob, this.#stored);
+    const upload = findBlobIn(slot, blob, this.#stored);
     const isTaken = [...(this.blobOwners?.values() ?? [])].includes(blob);
     if (upload?.state !== 'uploading' || isTaken) {
       return `Blob upload ${blob} does not exist: it was aborted, idle for too long, or already stored`;

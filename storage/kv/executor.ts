@@ -1,5 +1,6 @@
 /** The state that commands are applied to: the parts that are mirrored in memory, and what each derives from a write. */
-import { type WallMs, asLogIndex } from '../../base/brand.ts';
+import { firstSlotOf } from './catalog/slots.ts';
+import { asLogIndex, type DatabaseNumber, type Slot, type WallMs } from '../../base/brand.ts';
 import type { AtomicOutcome } from './atomic.ts';
 import { databaseNotFound, executeAtomic, refused, rejected } from './atomic.ts';
 import { BackupRecord } from './backup/backup-record.ts';
@@ -171,19 +172,19 @@ export class Executor {
   }
 
   /** Returns the position with the index that the database's versionstamps carry (Z-6). */
-  stamped(at: ApplyPosition, database: number): ApplyPosition {
+  stamped(at: ApplyPosition, database: DatabaseNumber): ApplyPosition {
     const offset = this.catalog.slots.offsetOf(database);
     return offset === 0 ? at : { index: asLogIndex(at.index + offset), term: at.term, now: at.now };
   }
 
   /** Returns why a database may store no more, if it is at its limit. */
-  findSizeRefusal(database: number): Refusal | undefined {
+  findSizeRefusal(database: DatabaseNumber): Refusal | undefined {
     return (
       this.usage.findRefusal(database, this.#isShrinking) ?? findResultsOverflow(database, this)
     );
   }
 
-  readonly #isShrinking = (database: number): boolean => {
+  readonly #isShrinking = (database: DatabaseNumber): boolean => {
     const slot = this.catalog.slots.of(database);
     return this.deletedRanges.countOf(slot) > 0 || this.indexes.isRemoving(slot);
   };
@@ -211,17 +212,18 @@ export class Executor {
   #execute(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     const { index, now } = at;
     if (!this.catalog.isLive(command.database)) return databaseNotFound;
-    const inSlot = this.catalog.slots.resolve(command);
-    const hasIndexes = this.indexes.set.of(inSlot.database).length > 0;
+    const slot = this.catalog.slots.of(command.database);
+    const hasIndexes = this.indexes.set.of(slot).length > 0;
     const full = this.findSizeRefusal(command.database);
     if (command.areSeparate === true) {
       const pointers = hasIndexes ? this.draftPointers(now) : undefined;
-      return this.#commitSeparately(inSlot, at, pointers, full);
+      return this.#commitSeparately(command, slot, at, pointers, full);
     }
     if (full !== undefined && commitStoresMore(command, this.hasFullQuotas)) return refused(full);
-    if (!hasIndexes && isBulkOfSets(inSlot)) {
+    if (!hasIndexes && isBulkOfSets(command)) {
       const result = commitBulkOfSets(
-        inSlot,
+        command,
+        slot,
         at,
         this.findVisible,
         this.#findVisibleHead,
@@ -230,15 +232,17 @@ export class Executor {
       return { result, writes: this.#trackSeparate(now) };
     }
     if (hasIndexes && this.version.current >= featureVersions.refusedIndexRanges) {
-      const readOnly = findRangeRefusal(inSlot, this.indexes.set);
+      const readOnly = findRangeRefusal(command, slot, this.indexes.set);
       if (readOnly !== undefined) return refused(readOnly);
     }
-    const resolved = hasIndexes ? resolveChecks(inSlot, this.indexes.set, this.find) : inSlot;
+    const resolved = hasIndexes
+      ? resolveChecks(command, slot, this.indexes.set, this.find)
+      : command;
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
     const keepsDueTimes = this.version.current >= featureVersions.keptDueTimes;
-    const commitAt = { versionstamp, now, hasRawValues, keepsDueTimes };
+    const commitAt = { slot, versionstamp, now, hasRawValues, keepsDueTimes };
     const outcome = executeAtomic(resolved, commitAt, this.findVisible, this.#findVisibleHead);
     const { deletedRanges, blobOwners, largeValues } = outcome;
     const result = this.#withDuplicates(outcome);
@@ -249,7 +253,7 @@ export class Executor {
     if (refusal !== undefined) return refused(refusal);
     const writes = joinWrites(outcome.writes, pointers?.writes);
     if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
-    const owner = this.version.current >= featureVersions.usage ? inSlot.database : undefined;
+    const owner = this.version.current >= featureVersions.usage ? slot : undefined;
     if (!this.deletedRanges.canAdd(deletedRanges.length, owner)) return tooManyRanges;
     const tombstones = this.deletedRanges.add(deletedRanges, formatVersionstamp(versionstamp));
     return {
@@ -269,15 +273,16 @@ export class Executor {
 
   #commitSeparately(
     command: AtomicCommand,
+    slot: Slot,
     at: ApplyPosition,
     pointers: PointerDraft | undefined,
     full: Refusal | undefined,
   ): AtomicOutcome {
-    const refusals = findRefusals(command, at.now, pointers, full);
+    const refusals = findRefusals(command, slot, at.now, pointers, full);
     const [first] = refusals;
     if (first !== undefined && command.isPartial !== true)
       return refused(refusalOfBatch(first, full));
-    const expiring = commitSeparately(command, at, this.#separateWrites, refusals);
+    const expiring = commitSeparately(command, slot, at, this.#separateWrites, refusals);
     const result = { kind: 'committed', versionstamp: versionstampAt(at.index) } as const;
     return {
       result: first === undefined ? result : { ...result, refusals },
@@ -322,7 +327,9 @@ export class Executor {
 
   /** Clients already know that a hidden record is gone, and never saw a staged one, so neither expiration is reported. */
   withoutHidden(effects: Effects): Effects {
-    const staged = [...this.catalog.staged.keys()].map((database) => userDataPrefix(database));
+    const staged = [...this.catalog.staged.keys()].map((database) =>
+      userDataPrefix(firstSlotOf(database)),
+    );
     if (this.deletedRanges.tombstones.length + staged.length === 0) return effects;
     const isReported = ([key]: readonly [KeyText, unknown]): boolean =>
       !isUserDataKey(key) ||

@@ -3,6 +3,7 @@
  *
  *     "c" slot id  ->  the record in base64url
  */
+import type { Slot } from '../../base/brand.ts';
 import { databaseNotFound, refused } from './atomic.ts';
 import type { Effects } from './effects.ts';
 import type { Executor } from './executor.ts';
@@ -53,7 +54,7 @@ export function setImportRecord(
 /** Returns no bytes if there is no record. */
 export async function readImportRecord(
   view: ReadView,
-  slot: number,
+  slot: Slot,
   id: string,
 ): Promise<Uint8Array> {
   const key = keyOf(slot, id);
@@ -62,7 +63,7 @@ export async function readImportRecord(
   return Buffer.from(records.get(key) ?? '', 'base64url');
 }
 
-function keyOf(slot: number, id: string): KeyText {
+function keyOf(slot: Slot, id: string): KeyText {
   return prefixOf('importRecord') + textOfWord(slot) + id;
 }
 

@@ -1,6 +1,6 @@
 /** Replaces the lost records that a salvaged state needs to open, and that an export needs to reach the intact data. */
 import { latestClusterVersion, logIndexOfVersionstamp } from '../../api/model/index.ts';
-import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
+import { asLogIndex, asTerm, asWallMs, type Slot } from '../../base/brand.ts';
 import type { Engine } from '../engine/engine.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
 import type { Losses } from '../salvage/losses.ts';
@@ -17,10 +17,10 @@ import {
   metaVersionKey,
   migrationMarkerKey,
   queuesPrefixBytes,
+  slotAt,
   slotKey,
   textOfBytes,
   userDataPrefixBytes,
-  wordAt,
   type KeyText,
 } from './model/keyspace.ts';
 import { recordVersionstamp } from './model/record.ts';
@@ -144,11 +144,10 @@ class Patcher {
     await this.#flush();
   }
 
-  /** By slot. */
-  async #findLastVersionstamps(): Promise<ReadonlyMap<number, string>> {
-    const last = new Map<number, string>();
+  async #findLastVersionstamps(): Promise<ReadonlyMap<Slot, string>> {
+    const last = new Map<Slot, string>();
     const add = (key: KeyText, versionstamp: string): void => {
-      const slot = wordAt(key, 1);
+      const slot = slotAt(key, 1);
       if (versionstamp > (last.get(slot) ?? '')) last.set(slot, versionstamp);
     };
     // Damaged records stay, so that the export names each key.
@@ -211,7 +210,7 @@ class Patcher {
       0,
       ...catalog.databasesAfter('', Infinity).map(({ number }) => number),
     ]);
-    const named = new Set([...numbers].map((number): number => slots.of(number)));
+    const named = new Set([...numbers].map((number) => slots.of(number)));
     const unnamed = [...used].filter((slot) => !named.has(slot));
     let newest = Math.max(Number(this.#engine.get(metaCatalogKey) ?? 0), ...numbers, ...used);
     for (const slot of unnamed) {
@@ -239,11 +238,11 @@ class Patcher {
     }
   }
 
-  async #findUsedSlots(): Promise<ReadonlySet<number>> {
-    const slots = new Set<number>();
+  async #findUsedSlots(): Promise<ReadonlySet<Slot>> {
+    const slots = new Set<Slot>();
     for (const name of ['entry', 'queue'] as const) {
       await this.#skipScan(prefixOf(name), (key) => {
-        if (key.length > userDataPrefixBytes) slots.add(wordAt(key, 1));
+        if (key.length > userDataPrefixBytes) slots.add(slotAt(key, 1));
         return key.slice(0, userDataPrefixBytes);
       });
     }

@@ -5,7 +5,7 @@ import { DamagedRecordError } from '../errors.ts';
 import { encodeBlob, idOfBlobKey } from './blobs/blob-record.ts';
 import { encodeMessage } from './groups/group-records.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { wordAt, groupsPrefix } from './model/keyspace.ts';
+import { firstSlot, groupsPrefix, wordAt } from './model/keyspace.ts';
 import { isSummaryKey } from './queue/queue-keys.ts';
 import { emptySummary, encodeQueueSummary } from './queue/queue-records.ts';
 import { kindOf, type ByKind } from './records/kinds.ts';
@@ -20,7 +20,13 @@ const standIns: ByKind<'salvage', 'standIn', (key: KeyText) => string | undefine
   // A blob whose content is gone.
   blob(key) {
     const size = { bytes: 1, chunkCount: 0, chunkEnd: 0 };
-    return encodeBlob({ id: idOfBlobKey(key), state: 'owned', database: 0, removeAt: 0, ...size });
+    return encodeBlob({
+      id: idOfBlobKey(key),
+      state: 'owned',
+      slot: firstSlot,
+      removeAt: 0,
+      ...size,
+    });
   },
   // A group without members. A node that knows of only one group takes every database for its own.
   group: (key) =>

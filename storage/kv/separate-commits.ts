@@ -2,12 +2,12 @@
  * The fast path for an entry that batches independent commits (docs/internals/decisions.md). Only an index or a
  * limit on size can refuse one, so they are encoded straight into the write buffer. Under load, most writes take this path.
  */
-import type { WallMs } from '../../base/brand.ts';
+import type { Slot, WallMs } from '../../base/brand.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
-import { textOfBytes, userDataPrefix, type KeyText } from './model/keyspace.ts';
+import { lastSlot, textOfBytes, userDataPrefix, type KeyText } from './model/keyspace.ts';
 import { encodeRecord, type RecordText } from './model/record.ts';
 import {
   featureVersions,
@@ -24,7 +24,7 @@ import type { ApplyPosition } from './session/sessions.ts';
 import type { PointerDraft } from './indexes/pointer-draft.ts';
 
 /** In no database. The change log numbers commits by position, so a refused one deletes a key under this. */
-const placeholderPrefix = userDataPrefix(0xff_ff_ff_ff);
+const placeholderPrefix = userDataPrefix(lastSlot);
 
 const postponed: Refusal = {
   message: 'The writes of one batch change too many index entries; send fewer at once',
@@ -51,13 +51,14 @@ function expires(mutation: Mutation): boolean {
 
 /** Adds each commit to `pointers`, and returns those that are refused (Y-4). With `full`, that is every set. */
 export function findRefusals(
-  { database, mutations }: AtomicCommand,
+  { mutations }: AtomicCommand,
+  slot: Slot,
   now: WallMs,
   pointers: PointerDraft | undefined,
   full?: Refusal,
 ): readonly RefusedCommit[] {
   if (pointers === undefined && full === undefined) return noRefusals;
-  const prefix = userDataPrefix(database);
+  const prefix = userDataPrefix(slot);
   const refusals: RefusedCommit[] = [];
   for (const [position, mutation] of mutations.entries()) {
     const value = mutation.kind === 'set' ? mutation.value : undefined;
@@ -84,12 +85,13 @@ export function refusalOfBatch({ message, code }: Refusal, full?: Refusal): Refu
 
 /** Adds a write for each mutation. Returns the records that have an expiry, unless a later commit replaces them. */
 export function commitSeparately(
-  { database, mutations }: AtomicCommand,
+  { mutations }: AtomicCommand,
+  slot: Slot,
   { index, now }: ApplyPosition,
   writes: EncodedWrites,
   refusals: readonly RefusedCommit[] = [],
 ): Writes | undefined {
-  const prefix = userDataPrefix(database);
+  const prefix = userDataPrefix(slot);
   const within = versionstampWithin(index, 1);
   let expiring: Map<KeyText, RecordText | undefined> | undefined;
   let order = 0;

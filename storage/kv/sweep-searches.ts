@@ -1,5 +1,5 @@
 /** Finds the next work of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
-import type { Term, WallMs } from '../../base/brand.ts';
+import type { Slot, Term, WallMs } from '../../base/brand.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isUnderRepair, ViewEndedError } from '../errors.ts';
 import type { AppliedState } from './applied-state.ts';
@@ -177,7 +177,7 @@ export class SweepSearches {
     const now = this.#logTimeAt(wall);
     const { blobs, catalog } = this.#executor;
     if (blobs.count === 0) return undefined;
-    const isFrozen = (slot: number): boolean => isFrozenSlot(catalog, slot);
+    const isFrozen = (slot: Slot): boolean => isFrozenSlot(catalog, slot);
     const due = await this.#search(async (view) => {
       const scan = view.scanStored(dueTimers(now));
       try {

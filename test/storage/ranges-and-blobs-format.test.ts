@@ -28,7 +28,7 @@ function applyHistory(driven: DrivenMachine): void {
 
 async function summaryOf(driven: DrivenMachine) {
   const { machine } = driven;
-  const everything = { database: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
+  const everything = { slot: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
   const changes = machine.changes.read(everything, asLogIndex(0));
   return {
     entries: await contentsOf(machine),

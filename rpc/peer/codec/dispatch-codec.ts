@@ -1,5 +1,5 @@
 /** Codec of the Dispatch stream, which connects a node's queue consumers to the leader. */
-import { asLogIndex } from '../../../base/brand.ts';
+import { asLogIndex, asSlot } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/raft.ts';
 import type { DispatchEvent, DispatchRequest } from '../../../service/index.ts';
 import type { Handshake } from '../handshake.ts';
@@ -41,18 +41,28 @@ export function decodeDispatchEvents(bytes: Uint8Array): readonly DispatchEvent[
 
 function requestToWire(request: DispatchRequest): wire.IConsumerRequest {
   const message: wire.IConsumerRequest = {};
-  message[request.kind] = request;
+  // The field `database` of these messages holds a slot.
+  message[request.kind] = 'slot' in request ? { ...request, database: request.slot } : request;
   return message;
 }
 
 function requestFromWire(request: wire.ConsumerRequest): DispatchRequest {
   const { start, grant, giveBack, end, extend } = request;
   if (start) {
-    const { consumer, claimMs } = start;
-    return { kind: 'start', ...start, consumer: fromU64(consumer), claimMs: fromU64(claimMs) };
+    const { database, consumer, claimMs, ...rest } = start;
+    return {
+      kind: 'start',
+      ...rest,
+      slot: asSlot(database),
+      consumer: fromU64(consumer),
+      claimMs: fromU64(claimMs),
+    };
   }
   if (grant) return { kind: 'grant', consumer: fromU64(grant.consumer), count: grant.count };
-  if (extend) return { kind: 'extend', ...extend, request: fromU64(extend.request) };
+  if (extend) {
+    const { database, ...rest } = extend;
+    return { kind: 'extend', ...rest, slot: asSlot(database), request: fromU64(extend.request) };
+  }
   if (giveBack) return { kind: 'giveBack', ...giveBack, consumer: fromU64(giveBack.consumer) };
   if (end) return { kind: 'end', ...end, consumer: fromU64(end.consumer) };
   throw new PeerProtocolError('unknown kind of dispatch request');

@@ -9,6 +9,7 @@
  * An id is unique only within its database. If a move brings a blob to a group where another database uses its id, the
  * keys `bb`, `bc` and `bt` have an alias in place of the id. The `bo` record and an uploading client keep the id.
  */
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
 import { type KeyText, wordAt } from '../model/keyspace.ts';
@@ -33,7 +34,7 @@ export type BlobRecord = {
   /** As in its keys, so it may be an alias. */
   readonly id: number;
   readonly state: (typeof states)[number];
-  readonly database: number;
+  readonly slot: Slot;
   readonly bytes: number;
   readonly chunkCount: number;
   /** One more than the highest chunk number. Equals `chunkCount` if none is missing. */
@@ -64,7 +65,7 @@ export function idOfBlobKey(key: KeyText): number {
 }
 
 /** No two ids of one slot have the same alias. An alias is its own alias. */
-export function aliasOf(slot: number, id: number): number {
+export function aliasOf(slot: Slot, id: number): number {
   if (id >= aliasesStart) return id;
   return aliasesStart + Number((BigInt(id) + BigInt(slot) * aliasStride) % BigInt(aliasesStart));
 }
@@ -103,39 +104,39 @@ export function idOfTimerKey(key: KeyText): number {
 
 export function encodeBlob({
   state,
-  database,
+  slot,
   bytes,
   chunkCount,
   chunkEnd,
   removeAt,
 }: BlobRecord): RecordText {
-  return [states.indexOf(state), database, bytes, chunkCount, chunkEnd, removeAt].join(' ');
+  return [states.indexOf(state), slot, bytes, chunkCount, chunkEnd, removeAt].join(' ');
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
 export function findBlobRecord(id: number, find: FindRecord): BlobRecord | undefined {
   const record = find(blobKey(id));
   if (record === undefined) return undefined;
-  const [number = -1, database = 0, bytes = 0, chunkCount = 0, chunkEnd = 0, removeAt = 0] = record
+  const [number = -1, slot = 0, bytes = 0, chunkCount = 0, chunkEnd = 0, removeAt = 0] = record
     .split(' ')
     .map(Number);
   const state = states[number];
   if (state === undefined || !/^\d(?: \d{1,16}){5}$/.test(record)) {
     throw new CorruptionError('a stored blob is malformed');
   }
-  return { id, state, database, bytes, chunkCount, chunkEnd, removeAt };
+  return { id, state, slot: asSlot(slot), bytes, chunkCount, chunkEnd, removeAt };
 }
 
 /** Returns the blob that has this id in the slot, and never that of another slot. */
-export function findBlobIn(slot: number, id: number, find: FindRecord): BlobRecord | undefined {
+export function findBlobIn(slot: Slot, id: number, find: FindRecord): BlobRecord | undefined {
   const blob = findBlobRecord(id, find);
-  if (blob?.database === slot) return blob;
+  if (blob?.slot === slot) return blob;
   const aliased = findBlobRecord(aliasOf(slot, id), find);
-  return aliased?.database === slot ? aliased : undefined;
+  return aliased?.slot === slot ? aliased : undefined;
 }
 
 /** A collision before cluster version 4 may have left chunks without a blob. */
-export function isBlobIdTaken(slot: number, id: number, find: FindRecord): boolean {
+export function isBlobIdTaken(slot: Slot, id: number, find: FindRecord): boolean {
   const keys = [blobKey(id), blobKey(aliasOf(slot, id)), chunkKey(id, 0)];
   return keys.some((key) => find(key) !== undefined);
 }

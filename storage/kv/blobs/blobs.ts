@@ -6,14 +6,14 @@
  *                   | abort, or idle                                            | after the grace period
  *                   +------------------------> removed <------------------------+
  */
-import type { WallMs } from '../../../base/brand.ts';
+import type { Slot, WallMs } from '../../../base/brand.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BlobCommand, BlobOutcome, RemoveBlobsCommand } from '../model/blob.ts';
 import { featureVersions, uploadedBlob } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isUserDataKey, metaBlobsKey, textOfBytes, wordAt } from '../model/keyspace.ts';
+import { isUserDataKey, metaBlobsKey, slotAt, textOfBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { BlobRecord } from './blob-record.ts';
@@ -65,11 +65,11 @@ export class Blobs {
 
   execute(
     command: BlobCommand,
+    slot: Slot,
     at: ApplyPosition,
     isDatabaseLive: boolean,
     newId: number = at.index,
   ): Effects {
-    const { database } = command;
     const id = command.kind === 'beginBlob' ? newId : command.blob;
     const writes: Changes = new Map();
     const done = (outcome: BlobOutcome): Effects => ({
@@ -80,10 +80,10 @@ export class Blobs {
     if (command.kind === 'beginBlob') {
       const removeAt = at.now + uploadedBlob.idleMs;
       const empty = { bytes: 0, chunkCount: 0, chunkEnd: 0 };
-      this.#store(undefined, { id, state: 'uploading', database, removeAt, ...empty }, writes);
+      this.#store(undefined, { id, state: 'uploading', slot, removeAt, ...empty }, writes);
       return done('done');
     }
-    const upload = findBlobIn(database, id, this.#find);
+    const upload = findBlobIn(slot, id, this.#find);
     if (upload?.state !== 'uploading') return done('notFound');
     if (command.kind === 'writeBlob') return done(this.#write(upload, command, at.now, writes));
     this.#remove(upload, writes);
@@ -120,14 +120,14 @@ export class Blobs {
    * writes, which the caller must apply; undefined if `number` is not that of the next chunk.
    */
   append(
-    chunk: Pick<BlobRecord, 'database'> & {
+    chunk: Pick<BlobRecord, 'slot'> & {
       readonly key: KeyText;
       readonly number: number;
       readonly data: Uint8Array;
     },
     newId: number,
   ): { readonly bytes: number; readonly writes: Writes } | undefined {
-    const { database, key, number, data } = chunk;
+    const { slot, key, number, data } = chunk;
     const id = findOwnedBlob(key, this.#find) ?? newId;
     const before = findBlobRecord(id, this.#find);
     if (number !== (before?.chunkEnd ?? 0)) return undefined;
@@ -135,7 +135,7 @@ export class Blobs {
     if (data.length > 0) writes.set(chunkKey(id, number), textOfBytes(data));
     const chunkEnd = number + Math.sign(data.length);
     const size = { bytes: (before?.bytes ?? 0) + data.length, chunkCount: chunkEnd, chunkEnd };
-    this.#store(before, { id, state: 'owned', database, removeAt: 0, ...size }, writes);
+    this.#store(before, { id, state: 'owned', slot, removeAt: 0, ...size }, writes);
     return { bytes: size.bytes, writes };
   }
 
@@ -149,13 +149,13 @@ export class Blobs {
   }
 
   /** Returns the blobs for one command, from at most `removedBlobsMax` keys of `dueTimers`. */
-  findDue(timers: readonly KeyText[], isFrozen: (slot: number) => boolean): readonly BlobRecord[] {
+  findDue(timers: readonly KeyText[], isFrozen: (slot: Slot) => boolean): readonly BlobRecord[] {
     const due: BlobRecord[] = [];
     let chunks = 0;
     for (const key of timers) {
       if (chunks >= removedChunksMax) break;
       const blob = findBlobRecord(idOfTimerKey(key), this.#find);
-      if (blob === undefined || isFrozen(blob.database)) continue;
+      if (blob === undefined || isFrozen(blob.slot)) continue;
       due.push(blob);
       chunks += blob.chunkEnd;
     }
@@ -209,7 +209,7 @@ export class Blobs {
   ): void {
     const blob =
       this.#version.current >= featureVersions.checkedIds
-        ? findBlobIn(wordAt(owner, 1), id, this.#find)
+        ? findBlobIn(slotAt(owner, 1), id, this.#find)
         : findBlobRecord(id, this.#find);
     // Before cluster version 4, an upload with the same id could destroy a blob that a key owns.
     if (blob === undefined) return;

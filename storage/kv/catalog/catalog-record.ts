@@ -11,8 +11,8 @@
  *     drop order:        uuid
  */
 import { createHash } from 'node:crypto';
-import type { WallMs } from '../../../base/brand.ts';
-import { asWallMs, isCount } from '../../../base/brand.ts';
+import type { DatabaseNumber, WallMs } from '../../../base/brand.ts';
+import { asSlot, asWallMs, isCount } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { TokenKind, TokenScope } from '../../../api/model/index.ts';
 import { isUuid } from './catalog-codec.ts';
@@ -55,7 +55,7 @@ export type Token = {
   /** SHA-256 of the token, 64 hex digits. */
   readonly hash: string;
   readonly tokenKind: TokenKind;
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly createdAt: WallMs;
   readonly label: string;
   readonly scope?: TokenScope | undefined;
@@ -119,7 +119,7 @@ export function decodeAssignment(key: KeyText, text: RecordText): readonly [numb
   return [
     bytes.readUInt32BE(),
     {
-      slot: decodeNumber(slot),
+      slot: asSlot(decodeNumber(slot)),
       since: decodeNumber(since),
       ...(offset !== undefined && { offset: decodeNumber(offset) }),
       ...(steps.length > 0 && { steps: steps.map(decodeStep) }),

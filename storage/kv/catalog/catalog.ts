@@ -8,6 +8,7 @@
  *
  * Database 0, the default, always exists and is not stored. Changing a limit below changes the log format (N-6).
  */
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-command.ts';
 import {
@@ -53,7 +54,7 @@ import type { SigningKey, StoredIssuer } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
 import type { TokenLimits } from './token-shares.ts';
 import { Tokens, type TokenOwner } from './tokens.ts';
-import { Slots } from './slots.ts';
+import { firstSlotOf, Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
 import { Directory, type DirectoryReads } from '../groups/directory.ts';
 import { deriveNumber, hasHistories } from '../groups/history.ts';
@@ -88,9 +89,9 @@ export interface CatalogReads {
   readonly staged: ReadonlyMap<number, StagedDatabase>;
   findStaged(id: string): StagedDatabase | undefined;
   /** Returns true if the database exists, in whichever group. */
-  isLive(database: number): boolean;
+  isLive(database: DatabaseNumber): boolean;
   /** Returns true if this group may store records in the slot, also of a copy or of a dropped database. */
-  isSlotInUse(slot: number): boolean;
+  isSlotInUse(slot: Slot): boolean;
   findTokenById(id: string): Token | undefined;
   /** Returns up to `countMax` live databases after `name`, sorted by name. Excludes the default database. */
   databasesAfter(name: string, countMax: number): readonly Database[];
@@ -103,19 +104,19 @@ export interface CatalogReads {
   /** Returns up to `countMax` tokens after `id`, sorted by id. Excludes those of dropped databases, and those expired at `now`. */
   tokensAfter(id: string, countMax: number, now?: number, owner?: TokenOwner): readonly Token[];
   /** Counts what `tokensAfter` has for the database. */
-  countListedTokens(database: number, now: number): number;
+  countListedTokens(database: DatabaseNumber, now: number): number;
   /** `hash` is the SHA-256 in hex. The token may have expired. */
   findToken(hash: string): Token | undefined;
   /** Counts the tokens in the database's share. An expired token counts until a creation removes it. */
-  countTokens(database: number): number;
+  countTokens(database: DatabaseNumber): number;
   /** Oldest first. A dropped database has none. */
-  signingKeysOf(database: number): readonly SigningKey[];
+  signingKeysOf(database: DatabaseNumber): readonly SigningKey[];
   /** These three leave out dropped databases. The first two return the oldest first. */
-  issuersOf(database: number): readonly StoredIssuer[];
+  issuersOf(database: DatabaseNumber): readonly StoredIssuer[];
   issuersNamed(name: string): readonly StoredIssuer[];
   allIssuers(): readonly StoredIssuer[];
   /** See `KeyRing.secret`. Undefined until the database gets its first signing key or issuer. */
-  userSecretOf(database: number): string | undefined;
+  userSecretOf(database: DatabaseNumber): string | undefined;
   /** Counts the live databases that have, or have had, a signing key. */
   countKeyRings(): number;
 }
@@ -200,13 +201,13 @@ export class Catalog implements CatalogReads {
   }
 
   /** Raises `version`. Undefined stands for every database. */
-  markChanged(database: number | undefined): void {
+  markChanged(database: DatabaseNumber | undefined): void {
     this.#changes.add(database);
     this.usageChanges.add(database);
   }
 
   /** Like `markChanged`, if a token of the database ends. On an open gRPC port, a token reaches every database. */
-  markRevoked(database: number): void {
+  markRevoked(database: DatabaseNumber): void {
     this.#changes.add(this.hasAdminToken ? database : undefined);
     this.usageChanges.add(database);
   }
@@ -227,7 +228,7 @@ export class Catalog implements CatalogReads {
     return this.#tokens.hasAdmin;
   }
 
-  countTokens(database: number): number {
+  countTokens(database: DatabaseNumber): number {
     return this.#tokens.countOf(database);
   }
 
@@ -252,7 +253,7 @@ export class Catalog implements CatalogReads {
     return this.#tokens.after(id, countMax, now, owner);
   }
 
-  countListedTokens(database: number, now: number): number {
+  countListedTokens(database: DatabaseNumber, now: number): number {
     return this.#tokens.countListed(database, now);
   }
 
@@ -264,11 +265,11 @@ export class Catalog implements CatalogReads {
     return this.#tokens.findById(id);
   }
 
-  signingKeysOf(database: number): readonly SigningKey[] {
+  signingKeysOf(database: DatabaseNumber): readonly SigningKey[] {
     return this.#keyRings.find(database)?.keys ?? [];
   }
 
-  issuersOf(database: number): readonly StoredIssuer[] {
+  issuersOf(database: DatabaseNumber): readonly StoredIssuer[] {
     return this.#keyRings.find(database)?.issuers ?? [];
   }
 
@@ -280,7 +281,7 @@ export class Catalog implements CatalogReads {
     return this.#keyRings.allIssuers();
   }
 
-  userSecretOf(database: number): string | undefined {
+  userSecretOf(database: DatabaseNumber): string | undefined {
     return this.#keyRings.find(database)?.secret;
   }
 
@@ -288,11 +289,11 @@ export class Catalog implements CatalogReads {
     return this.#keyRings.count;
   }
 
-  isLive(database: number): boolean {
+  isLive(database: DatabaseNumber): boolean {
     return database === 0 || this.find(database) !== undefined;
   }
 
-  isSlotInUse(slot: number): boolean {
+  isSlotInUse(slot: Slot): boolean {
     const owner = this.#slots.ownerOf(slot);
     const isKnown = owner === 0 || this.#databases.has(owner);
     return isKnown && this.directory.ownershipOf(owner).state !== 'absent';
@@ -353,7 +354,7 @@ export class Catalog implements CatalogReads {
   }
 
   /** Returns the storage keys of up to `countMax` of the database's tokens. */
-  tokenKeysOf(database: number, countMax: number): readonly KeyText[] {
+  tokenKeysOf(database: DatabaseNumber, countMax: number): readonly KeyText[] {
     return this.#tokens.keysOf(database, countMax);
   }
 
@@ -397,7 +398,7 @@ export class Catalog implements CatalogReads {
   #nextNumber(seed: string, stored: Stored): number {
     const isTaken = (each: number): boolean =>
       this.#databases.has(each) ||
-      this.#slots.ownerOf(each) !== each ||
+      this.#slots.ownerOf(firstSlotOf(each)) !== each ||
       this.#slots.results.ownerOf(each) !== each ||
       stored.find(dropOrderKey(each)) !== undefined;
     return this.#isShared(stored) ? deriveNumber(seed, isTaken) : this.#newest + 1;
@@ -433,7 +434,7 @@ export class Catalog implements CatalogReads {
   }
 
   /** Undefined removes the database's record, if there is one. */
-  changeResultSpace(database: number, change: Partial<ResultSpace> | undefined): Writes {
+  changeResultSpace(database: DatabaseNumber, change: Partial<ResultSpace> | undefined): Writes {
     const { results } = this.#slots;
     if (change === undefined && !results.has(database)) return noWrites;
     return this.assignResultSpaces(
@@ -448,7 +449,7 @@ export class Catalog implements CatalogReads {
     clusterVersion: number,
   ): Writes {
     const offset = Math.max(this.#slots.ownOffsetOf(target), this.#slots.ownOffsetOf(copy));
-    const from = (database: number): Assignment => ({
+    const from = (database: DatabaseNumber): Assignment => ({
       slot: this.#slots.of(database),
       since,
       offset,

@@ -1,4 +1,5 @@
 /** Says which databases have changed lately, so that a listener or a periodic job need not visit all. Not replicated. */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 
 /** Above the limit on databases: a reader that is further behind visits fewer databases than there were changes. */
 const changesMax = 16_384;
@@ -16,7 +17,7 @@ export class ChangeJournal {
   }
 
   /** Undefined stands for every database. */
-  add(database: number | undefined): void {
+  add(database: DatabaseNumber | undefined): void {
     this.#databases[this.#version % changesMax] = database ?? 0;
     this.#version += 1;
     if (database === undefined) this.#allChangedAt = this.#version;

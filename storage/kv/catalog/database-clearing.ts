@@ -2,7 +2,7 @@
  * Deletes a dropped database in bounded steps: the leader scans for keys, and its sweeper proposes deleting them. A
  * deposed leader's step is harmless, because it carries its term (X-7) and a dropped database gains no new keys.
  */
-import type { Slot } from '../../../base/brand.ts';
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import { ViewEndedError } from '../../errors.ts';
 import type { FindRecord } from '../effects.ts';
 import { textOfWord } from '../model/keyspace.ts';
@@ -17,7 +17,7 @@ const stepBytesMax = 256 * 1024;
 
 /** Keys to delete. The last step has no keys. */
 export type ClearingStep = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly keys: readonly KeyText[];
   readonly isLast: boolean;
 };
@@ -37,7 +37,7 @@ export class DatabaseClearing {
    * Returns the next step for `database`, which was dropped before `view` was opened. Returns undefined if the view
    * ended, for example because a snapshot was installed.
    */
-  async findStep(database: number, source: Source): Promise<ClearingStep | undefined> {
+  async findStep(database: DatabaseNumber, source: Source): Promise<ClearingStep | undefined> {
     // A scan from the start would pass the deletion markers of all earlier steps. One at the end makes sure.
     const resumed = this.#resumeAfter(database, source.find);
     try {
@@ -58,7 +58,7 @@ export class DatabaseClearing {
   }
 
   /** Repeats the last step unless it was applied. */
-  #resumeAfter(database: number, find: FindRecord): KeyText {
+  #resumeAfter(database: DatabaseNumber, find: FindRecord): KeyText {
     const previous = this.#previous.get(database);
     if (previous === undefined) return '';
     const { after, last } = previous;

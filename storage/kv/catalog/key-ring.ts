@@ -1,4 +1,5 @@
 /** A key ring is the one record with all the signing keys (U-2) and issuers (U-6) of a database. */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import {
   decodeKey,
   encodeKey,
@@ -19,7 +20,7 @@ import type { RecordText } from '../model/record.ts';
 const retiredMax = 100;
 
 export type SigningKey = PublicSigningKey & {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly label: string;
   readonly createdAt: number;
   /** Of the request that added the key. */
@@ -27,7 +28,7 @@ export type SigningKey = PublicSigningKey & {
 };
 
 export type StoredIssuer = Issuer & {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly createdAt: number;
   /** Of the request that set the issuer. */
   readonly requestId: string;

@@ -1,4 +1,5 @@
 /** The signing keys and issuers of the catalog. The proposer validates a key: apply only compares texts, so it needs no cryptography (N-1). */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { signingKeysMax } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { noWrites, type Effects, type Writes } from '../effects.ts';
@@ -23,9 +24,9 @@ import {
 } from './key-ring.ts';
 
 type Host = {
-  isLive(database: number): boolean;
-  markRevoked(database: number): void;
-  markChanged(database: number): void;
+  isLive(database: DatabaseNumber): boolean;
+  markRevoked(database: DatabaseNumber): void;
+  markChanged(database: DatabaseNumber): void;
 };
 
 export class KeyRings {
@@ -45,7 +46,7 @@ export class KeyRings {
     await forEachRecord(engine, keyRingsPrefix, (key, record) => void this.putRecord(key, record));
   }
 
-  find(database: number): KeyRing | undefined {
+  find(database: DatabaseNumber): KeyRing | undefined {
     return this.#host.isLive(database) ? this.#rings.get(database) : undefined;
   }
 
@@ -67,7 +68,7 @@ export class KeyRings {
   }
 
   /** Call when the database has been created or dropped. */
-  recount(database: number): void {
+  recount(database: DatabaseNumber): void {
     if (this.find(database) === undefined) this.#live.delete(database);
     else this.#live.add(database);
   }
@@ -114,7 +115,7 @@ export class KeyRings {
   }
 
   /** Removes the ring of a dropped database. */
-  forget(database: number): Writes {
+  forget(database: DatabaseNumber): Writes {
     return this.#rings.has(database) ? this.putRecord(keyOf(database), undefined) : noWrites;
   }
 
@@ -139,7 +140,7 @@ export class KeyRings {
     return new Map([[key, record]]);
   }
 
-  #store(database: number, ring: KeyRing): Effects {
+  #store(database: DatabaseNumber, ring: KeyRing): Effects {
     return effectsOf('done', '', this.putRecord(keyOf(database), encodeKeyRing(ring)));
   }
 }
@@ -148,7 +149,7 @@ function emptyRing(secret: string): KeyRing {
   return { secret, keys: [], issuers: [], retired: [] };
 }
 
-function keyOf(database: number): KeyText {
+function keyOf(database: DatabaseNumber): KeyText {
   return keyRingsPrefix + textOfWord(database);
 }
 

@@ -7,14 +7,14 @@
  * It also maps log indexes to *stamps*, the indexes in versionstamps. A stamp is the log index, plus the group's offset
  * (N-10), plus the database's own offset (Z-6).
  */
-import { asDatabaseNumber, asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
+import { asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { importJumpsMax, offsetAt, type Jumps, type Step } from '../jumps.ts';
 import { ResultSpaces, type SpaceChanges } from '../results/spaces.ts';
 import { SortedMap } from '../sorted-map.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */
 export type Assignment = {
-  readonly slot: number;
+  readonly slot: Slot;
   readonly since: number;
   readonly offset?: number;
   /** The latest values of `offset`, if imports have raised it since. */
@@ -31,11 +31,21 @@ export type DatabaseAddress = {
 /** Never assigned, as a slot or as a number. */
 const none = 0xff_ff_ff_fe;
 
+/** Returns the slot that a database has until a replacement or a move. Only `Slots.of` knows the present slot. */
+export function firstSlotOf(database: DatabaseNumber): Slot {
+  return asSlot(database);
+}
+
+/** The inverse of `firstSlotOf`. */
+export function firstOwnerOf(slot: Slot): number {
+  return slot;
+}
+
 /** Immutable, so a view can keep it. It has at most one assignment per database of the catalog. */
 export class Slots {
   readonly results: ResultSpaces;
-  #assignments = new SortedMap<number, Assignment>();
-  #owners = new SortedMap<number, number>();
+  #assignments = new SortedMap<DatabaseNumber, Assignment>();
+  #owners = new SortedMap<Slot, DatabaseNumber>();
   /** The number of assignments with each `since`. */
   #countsSince = new SortedMap<number, number>();
   /** Undefined until the group's first jump. */
@@ -59,52 +69,54 @@ export class Slots {
   }
 
   /** Returns true if another database got its slot in the same entry, which only a replacement does. */
-  isSwapped(database: number): boolean {
+  isSwapped(database: DatabaseNumber): boolean {
     return (this.#countsSince.get(this.replacedAt(database)) ?? 0) > 1;
   }
 
   /** A database that no longer exists gets an empty slot, since another may hold its first one. */
-  of(database: number): Slot {
-    return asSlot(
-      this.#assignments.get(database)?.slot ?? (this.#owners.has(database) ? none : database),
+  of(database: DatabaseNumber): Slot {
+    const first = firstSlotOf(database);
+    return (
+      this.#assignments.get(database)?.slot ?? (this.#owners.has(first) ? asSlot(none) : first)
     );
   }
 
-  addressOf(database: number): DatabaseAddress {
+  addressOf(database: DatabaseNumber): DatabaseAddress {
     return {
-      database: asDatabaseNumber(database),
+      database,
       slot: this.of(database),
       space: this.results.of(database).space,
     };
   }
 
-  ownerOf(slot: number): DatabaseNumber {
-    return asDatabaseNumber(this.#owners.get(slot) ?? (this.#assignments.has(slot) ? none : slot));
+  ownerOf(slot: Slot): DatabaseNumber {
+    const first = firstOwnerOf(slot);
+    return this.#owners.get(slot) ?? (this.#assignments.has(first) ? none : first);
   }
 
   /** Returns the log index at which the database last got other data; 0 if it never did. */
-  replacedAt(database: number): number {
+  replacedAt(database: DatabaseNumber): number {
     return this.#assignments.get(database)?.since ?? 0;
   }
 
   /** Returns what is added to the applied index to get the database's stamp. Never negative. */
-  offsetOf(database: number): number {
+  offsetOf(database: DatabaseNumber): number {
     return this.groupOffset + this.ownOffsetOf(database);
   }
 
-  ownOffsetOf(database: number): number {
+  ownOffsetOf(database: DatabaseNumber): number {
     return this.#assignments.get(database)?.offset ?? 0;
   }
 
   /** Returns an entry's stamp in the database, or else in the group. Exact from `knownFrom` and `replacedAt` on. */
-  stampAt(database: number | undefined, index: number): number {
+  stampAt(database: DatabaseNumber | undefined, index: number): number {
     const { steps, offset = 0 } = this.#assignments.get(database ?? none) ?? {};
     const own = steps === undefined ? offset : offsetAt(steps, index);
     return index + own + (this.jumps === undefined ? 0 : offsetAt(this.jumps.steps, index));
   }
 
   /** Returns the last log index whose stamp is at most `stamp`, or else 0. */
-  indexAt(database: number | undefined, stamp: number): number {
+  indexAt(database: DatabaseNumber | undefined, stamp: number): number {
     let [low, high] = [Math.max(0, stamp - this.offsetOf(database ?? none)), stamp];
     while (low < high && this.stampAt(database, low) < stamp) {
       const middle = high - Math.floor((high - low) / 2);
@@ -115,13 +127,13 @@ export class Slots {
   }
 
   /** Returns the log index before which jumps are forgotten. */
-  knownFrom(database: number | undefined): number {
+  knownFrom(database: DatabaseNumber | undefined): number {
     const own = this.#assignments.get(database ?? none)?.steps?.[0]?.index ?? 0;
     return Math.max(own, this.jumps?.steps[0]?.index ?? 0);
   }
 
   /** Returns the database's assignment if the entry at `index` jumps to `stamp`. */
-  raised(database: number, index: number, stamp: number): Assignment {
+  raised(database: DatabaseNumber, index: number, stamp: number): Assignment {
     const offset = stamp - index - this.groupOffset;
     const { steps = [{ index: 0, offset: this.ownOffsetOf(database) }] } =
       this.#assignments.get(database) ?? {};
@@ -131,12 +143,6 @@ export class Slots {
       offset,
       steps: [...steps.slice(-importJumpsMax), { index, offset }],
     };
-  }
-
-  /** Returns a command or range with the slot in place of the database's number. */
-  resolve<Target extends { readonly database: number }>(target: Target): Target {
-    const slot = this.of(target.database);
-    return slot === target.database ? target : { ...target, database: slot };
   }
 
   /** Undefined removes an assignment. */

@@ -4,6 +4,7 @@
  * An operator must always get in. So admin tokens are counted apart, and so are the tokens of token files and
  * `reset-admin`. Each of the two may have more tokens than a whole cluster below version 4.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { tokenLimits } from '../../../api/model/index.ts';
 import { idOfSharedToken, type Token } from './catalog-record.ts';
 
@@ -34,7 +35,7 @@ export class TokenShares {
   }
 
   /** Returns true if the full `database` can use the place of a token of `other`. */
-  canTakeFrom(database: number, other: number): boolean {
+  canTakeFrom(database: DatabaseNumber, other: number): boolean {
     const { tokensReserved, tokensMax } = this.#limits;
     return (
       other === database ||

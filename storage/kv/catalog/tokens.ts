@@ -11,6 +11,7 @@
  * From cluster version 4, a revoked token takes no part of its database's share. Once `tokensMax` revoked tokens wait
  * for their expiry, each revocation retires the one that would wait longest.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, Writes } from '../effects.ts';
@@ -52,9 +53,9 @@ export type TokenOwner = number | 'admins';
 type Host = {
   readonly usageChanges: ChangeJournal;
   readonly directory: Pick<Directory, 'markAdminsChanged'>;
-  isLive(database: number): boolean;
-  markChanged(database: number | undefined): void;
-  markRevoked(database: number): void;
+  isLive(database: DatabaseNumber): boolean;
+  markChanged(database: DatabaseNumber | undefined): void;
+  markRevoked(database: DatabaseNumber): void;
 };
 
 export class Tokens {
@@ -98,11 +99,11 @@ export class Tokens {
     return this.#byOwner.of('admins').size > 0;
   }
 
-  countOf(database: number): number {
+  countOf(database: DatabaseNumber): number {
     return this.#shares.countOf(database);
   }
 
-  countListed(database: number, now: number): number {
+  countListed(database: DatabaseNumber, now: number): number {
     let count = 0;
     for (const token of this.#byOwner.of(database)) count += Number(this.#isListed(token, now));
     return count;
@@ -136,7 +137,7 @@ export class Tokens {
     return isRevoked !== true && this.#host.isLive(database);
   }
 
-  keysOf(database: number, countMax: number): readonly KeyText[] {
+  keysOf(database: DatabaseNumber, countMax: number): readonly KeyText[] {
     const keys: KeyText[] = [];
     for (const token of this.#byOwner.of(database)) {
       if (keys.length === countMax) break;
@@ -179,7 +180,7 @@ export class Tokens {
   }
 
   /** Returns an expired token whose place a full database can use. The oldest may all be revoked, or of other databases. */
-  #findReplaceable(database: number, now: number): Token | undefined {
+  #findReplaceable(database: DatabaseNumber, now: number): Token | undefined {
     for (const token of this.#expiring) {
       if (expiryOf(token) > now) break;
       if (!token.isRevoked && this.#shares.canTakeFrom(database, token.database)) return token;

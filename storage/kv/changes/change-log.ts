@@ -27,7 +27,7 @@ import {
   deleteLegacyChunks,
   deleteChunk,
 } from './change-chunks.ts';
-import type { ChangeRange, CommittedChanges } from './change-range.ts';
+import type { SlotRange, CommittedChanges } from './change-range.ts';
 import { RangeCommits } from './change-range.ts';
 import type { EncodedEffects } from '../effects.ts';
 import { ChunkBuilder } from './chunk-builder.ts';
@@ -71,9 +71,9 @@ export interface ChangeReads {
   /** The last applied entry. */
   readonly newest: LogIndex;
   /** Returns the next changes in `range` after `after` (at most `newest`). Blocks for about a millisecond at most. */
-  read(range: ChangeRange, after: LogIndex): ChangesRead;
+  read(range: SlotRange, after: LogIndex): ChangesRead;
   /** Gets from the disk what that `read` needs, off the main thread (D-9). Undefined if it needs nothing. Never rejects. */
-  fetch(range: ChangeRange, after: LogIndex): Promise<void> | undefined;
+  fetch(range: SlotRange, after: LogIndex): Promise<void> | undefined;
 }
 
 export type ChangeHistory = Pick<ChangeLog, 'sizeBytes' | 'excessBytes' | 'shrink' | 'shrinkTo'>;
@@ -329,7 +329,7 @@ export class ChangeLog implements ChangeReads {
     await this.#files.close();
   }
 
-  read(range: ChangeRange, after: LogIndex): ChangesRead {
+  read(range: SlotRange, after: LogIndex): ChangesRead {
     invariant(
       after <= this.#newest,
       () => `cannot read changes after ${after}: the last index is ${this.#newest}`,
@@ -350,14 +350,14 @@ export class ChangeLog implements ChangeReads {
     return { kind: 'changes', commits: found.finish(), upTo, characters: found.characters };
   }
 
-  fetch(range: ChangeRange, after: LogIndex): Promise<void> | undefined {
+  fetch(range: SlotRange, after: LogIndex): Promise<void> | undefined {
     const chunk = after < this.oldest ? undefined : this.#findChunk(after);
     if (chunk === undefined || (chunk === this.#cached?.chunk && chunk.values === undefined))
       return undefined;
     return this.#fetchChunk(chunk, range, after);
   }
 
-  async #fetchChunk(chunk: Chunk, range: ChangeRange, after: LogIndex): Promise<void> {
+  async #fetchChunk(chunk: Chunk, range: SlotRange, after: LogIndex): Promise<void> {
     const cached = this.#cached?.chunk === chunk ? this.#cached : undefined;
     const text = cached?.text ?? (await this.#files.tryFetch(chunk));
     if (text === undefined) return;

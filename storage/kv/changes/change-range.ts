@@ -1,5 +1,5 @@
 /** Filters the change log's commits down to one key range. */
-import type { LogIndex } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Slot } from '../../../base/brand.ts';
 import type { OnChange } from './change-codec.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, userDataPrefixBytes } from '../model/keyspace.ts';
@@ -9,12 +9,15 @@ import { hasEnvelope } from '../record-checksum.ts';
 
 /** A range of encoded keys in one database. */
 export type ChangeRange = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Inclusive. */
   readonly start: Uint8Array;
   /** Exclusive. */
   readonly end: Uint8Array;
 };
+
+/** Likewise in one slot. */
+export type SlotRange = Omit<ChangeRange, 'database'> & { readonly slot: Slot };
 
 /** The state of a key after a commit. */
 type ChangedEntry = {
@@ -39,8 +42,8 @@ export type CommittedChanges = {
 /** The storage keys in [start, end). */
 export type KeyTextRange = { readonly start: KeyText; readonly end: KeyText };
 
-export function storageRange({ database, start, end }: ChangeRange): KeyTextRange {
-  const prefix = userDataPrefix(database);
+export function storageRange({ start, end }: ChangeRange | SlotRange, slot: Slot): KeyTextRange {
+  const prefix = userDataPrefix(slot);
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end) };
 }
 
@@ -62,9 +65,9 @@ export class RangeCommits {
   #entered: CollectedCommit | undefined;
   #characters = 0;
 
-  constructor(range: ChangeRange, resolve?: Resolve) {
+  constructor(range: SlotRange, resolve?: Resolve) {
     this.#resolve = resolve;
-    this.#range = storageRange(range);
+    this.#range = storageRange(range, range.slot);
   }
 
   /** Total length of the collected keys and records. */

@@ -5,6 +5,7 @@
  * service takes the marks in a later turn, so serving watches never slows apply. A key is marked at most once, so
  * memory is bounded by the number of watched keys.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, wordAt } from '../model/keyspace.ts';
@@ -37,8 +38,8 @@ export class WatchedKeys {
   }
 
   /** Makes `takeMarks` call `onWritten` at least once after each write to one of `keys`, and rarely spuriously. */
-  watch(database: number, keys: readonly Uint8Array[], onWritten: () => void): KeyWatch {
-    const prefix = userDataPrefix(database);
+  watch(slot: Slot, keys: readonly Uint8Array[], onWritten: () => void): KeyWatch {
+    const prefix = userDataPrefix(slot);
     return this.watchStored(
       keys.map((key) => prefix + textOfBytes(key)),
       onWritten,

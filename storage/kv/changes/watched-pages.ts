@@ -7,6 +7,7 @@
  *
  * A page reports one change, and is then forgotten. So a busy list costs apply once for each read, not for each write.
  */
+import type { Slot } from '../../../base/brand.ts';
 import type { Executor } from '../executor.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf, pointerKeyOfName } from '../indexes/pointers.ts';
@@ -33,11 +34,16 @@ export class WatchedPages {
   }
 
   /**
-   * Call in the turn that opens the scan's view. `range` names a slot, and `index` is the ready index that the scan
+   * Call in the turn that opens the scan's view. `index` is the ready index that the scan
    * reads. Apply calls `onChanged` at most once, so it must be fast and must not throw.
    */
-  watch(range: KeyRange, index: StoredIndex | undefined, onChanged: () => void): PageWatch {
-    return new WatchedPage(this.#pages, range, index, onChanged);
+  watch(
+    range: KeyRange,
+    slot: Slot,
+    index: StoredIndex | undefined,
+    onChanged: () => void,
+  ): PageWatch {
+    return new WatchedPage(this.#pages, range, slot, index, onChanged);
   }
 
   /** Call when the entry's writes can be read. */
@@ -84,6 +90,7 @@ export class WatchedPages {
 class WatchedPage implements PageWatch {
   readonly #pages: SpanTree<WatchedPage>;
   readonly #range: KeyRange;
+  readonly #slot: Slot;
   readonly #index: StoredIndex | undefined;
   /** The records that the scan may pass. */
   readonly #scanned: Span;
@@ -96,21 +103,23 @@ class WatchedPage implements PageWatch {
   constructor(
     pages: SpanTree<WatchedPage>,
     range: KeyRange,
+    slot: Slot,
     index: StoredIndex | undefined,
     onChanged: () => void,
   ) {
     this.#pages = pages;
     this.#range = range;
+    this.#slot = slot;
     this.#index = index;
     this.#onChanged = onChanged;
-    const { start, end } = spanOf(range);
+    const { start, end } = spanOf(range, slot);
     this.#scanned = { start: this.#recordKeyOf(start), end: this.#recordKeyOf(end) };
     pages.set(this, this.#scanned);
   }
 
   onRead(entries: readonly ListedEntry[], isFull: boolean): void {
     if (this.#onChanged === undefined) return;
-    const prefix = userDataPrefix(this.#range.database);
+    const prefix = userDataPrefix(this.#slot);
     const keys = entries.map(({ key, primaryKey }) => prefix + (primaryKey ?? key)).toSorted();
     this.#members = { start: keys[0] ?? '', end: `${keys.at(-1) ?? ''}\0` };
     let { start, end } = this.#scanned;

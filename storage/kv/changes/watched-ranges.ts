@@ -4,11 +4,12 @@
  * As in watched-keys.ts, apply only records its keys. `takeMarks` then does one binary search per range. To bound
  * memory, every range counts as written once more than `writtenMax` keys have accumulated.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
-import type { ChangeRange, KeyTextRange } from './change-range.ts';
+import type { SlotRange, KeyTextRange } from './change-range.ts';
 import { storageRange } from './change-range.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { isUserDataKey, wordAt } from '../model/keyspace.ts';
+import { isUserDataKey, slotAt } from '../model/keyspace.ts';
 import { intersection } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
 import { SetMap } from '../../../base/set-map.ts';
@@ -25,7 +26,7 @@ type WatchedRange = KeyTextRange & { readonly onWritten: () => void };
 
 export class WatchedRanges {
   readonly #ranges = new Set<WatchedRange>();
-  readonly #bySlot = new SetMap<number, WatchedRange>();
+  readonly #bySlot = new SetMap<Slot, WatchedRange>();
   #written: KeyText[] = [];
   #isMarked = false;
   #onFirst: (() => void) | undefined;
@@ -37,14 +38,14 @@ export class WatchedRanges {
   }
 
   /** Makes `takeMarks` call `onWritten` at least once after each write in `range`, and rarely spuriously. */
-  watch(range: ChangeRange, onWritten: () => void): RangeWatch {
-    const watched = { ...storageRange(range), onWritten };
+  watch(range: SlotRange, onWritten: () => void): RangeWatch {
+    const watched = { ...storageRange(range, range.slot), onWritten };
     this.#ranges.add(watched);
-    this.#bySlot.add(range.database, watched);
+    this.#bySlot.add(range.slot, watched);
     return {
       close: () => {
         this.#ranges.delete(watched);
-        this.#bySlot.delete(range.database, watched);
+        this.#bySlot.delete(range.slot, watched);
       },
     };
   }
@@ -62,7 +63,7 @@ export class WatchedRanges {
 
   /** Records one deleted key for each watched range that the deletion touches. */
   onRangeDeleted(deleted: KeyTextRange): void {
-    const ranges = this.#bySlot.of(wordAt(deleted.start, 1));
+    const ranges = this.#bySlot.of(slotAt(deleted.start, 1));
     this.onApplied([...ranges].flatMap((range) => intersection(range, deleted)?.start ?? []));
   }
 

@@ -55,9 +55,9 @@ function apply(command: BlobCommand, at: ApplyPosition, state: Executor): Effect
   const { blobs, catalog } = state;
   const full = command.kind === 'abortBlob' ? undefined : state.findSizeRefusal(command.database);
   if (full !== undefined) return refused(full);
+  const slot = catalog.slots.of(command.database);
   const execute = (newId?: number): Effects =>
-    blobs.execute(catalog.slots.resolve(command), at, catalog.isLive(command.database), newId);
-  const isTaken = (id: number): boolean =>
-    isBlobIdTaken(catalog.slots.of(command.database), id, state.findHead);
+    blobs.execute(command, slot, at, catalog.isLive(command.database), newId);
+  const isTaken = (id: number): boolean => isBlobIdTaken(slot, id, state.findHead);
   return command.kind === 'beginBlob' ? withNewId(state, at.index, isTaken, execute) : execute();
 }

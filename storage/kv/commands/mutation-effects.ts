@@ -1,5 +1,5 @@
 /** The steps that mutations share when they are applied, and the limits of one operation. */
-import type { WallMs } from '../../../base/brand.ts';
+import type { Slot, WallMs } from '../../../base/brand.ts';
 import type { CombiningMutation } from '../combine.ts';
 import { combine } from '../combine.ts';
 import type { CommitDraft } from '../commit-draft.ts';
@@ -18,7 +18,7 @@ export type Tally = {
 };
 
 export type Commit = {
-  readonly database: number;
+  readonly slot: Slot;
   readonly prefix: KeyText;
   readonly stampText: string;
   readonly now: WallMs;

@@ -12,7 +12,7 @@ import {
   type Mutation,
 } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { textOfBytes, touchedPrefix } from '../model/keyspace.ts';
 import type { Span } from '../read/range-scan.ts';
 import type { Touches } from '../touches/touches.ts';
 import { executeIncrement } from './increment.ts';
@@ -285,8 +285,8 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
       }),
     },
     touches: withChunks,
-    apply: ({ blob, bytes, expiry }, key, { draft, database, now }) =>
-      draft.setBlob(key, { database, blob, bytes }, deadlineOf(expiry, now)),
+    apply: ({ blob, bytes, expiry }, key, { draft, slot, now }) =>
+      draft.setBlob(key, { slot, blob, bytes }, deadlineOf(expiry, now)),
   },
 };
 
@@ -324,7 +324,7 @@ export function decodeMutation(wire: Wire): Mutation {
 }
 
 export function touchesOfMutations(command: AtomicCommand, index: LogIndex): Touches {
-  const prefix = userDataPrefix(command.database);
+  const prefix = touchedPrefix(command.database);
   const keys: KeyText[] = [];
   const spans: Span[] = [];
   for (const mutation of command.mutations) {

@@ -1,8 +1,9 @@
+import { asSlot } from '../../../base/brand.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { textOfBytes, touchedPrefix } from '../model/keyspace.ts';
 import { topicOf } from '../queue/queue-codec.ts';
 import { decodeDelivery } from '../queue/queue-keys.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
@@ -49,20 +50,26 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
     apply,
   },
   rejectMessages: {
-    encode: (command) => command,
-    decode: ({ errors, ...wire }) => ({
+    encode: ({ slot, ...command }) => ({ ...command, database: slot }),
+    decode: ({ database, errors, ...wire }) => ({
       kind: 'rejectMessages',
       ...wire,
+      slot: asSlot(database),
       term: decodeTerm(wire.term),
       ...(errors.length > 0 && { errors }),
     }),
-    touches: ({ database, deliveries }, state) =>
-      touchesOfRejections(state.catalog.slots.ownerOf(database), deliveries, state),
+    touches: ({ slot, deliveries }, state) =>
+      touchesOfRejections(state.catalog.slots.ownerOf(slot), deliveries, state),
     apply,
   },
   leaseMessages: {
-    encode: (command) => command,
-    decode: (wire) => ({ kind: 'leaseMessages', ...wire, term: decodeTerm(wire.term) }),
+    encode: ({ slot, ...command }) => ({ ...command, database: slot }),
+    decode: ({ database, ...wire }) => ({
+      kind: 'leaseMessages',
+      ...wire,
+      slot: asSlot(database),
+      term: decodeTerm(wire.term),
+    }),
     touches: () => nothing,
     apply,
   },
@@ -77,17 +84,17 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
 function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Effects {
   const { catalog, findVisible: find } = state;
   const { slots } = catalog;
-  const isLive = (slot: number): boolean => catalog.isLive(slots.ownerOf(slot));
-  // The leader's dispatcher knows only slots, so its commands already name one.
-  const resolved = 'term' in command ? command : slots.resolve(command);
   const pointers = state.draftPointers(at.now);
-  const stamped = 'database' in resolved ? state.stamped(at, slots.ownerOf(resolved.database)) : at;
-  const space =
-    'database' in resolved ? spaceOf(slots.ownerOf(resolved.database), state) : undefined;
-  const { result, writes } = executeQueueCommand(resolved, stamped, {
+  // The leader's dispatcher knows only slots, so its commands already name one.
+  const named = 'slot' in command ? command.slot : undefined;
+  const slot = 'database' in command ? slots.of(command.database) : named;
+  const owner = slot === undefined ? undefined : slots.ownerOf(slot);
+  const stamped = owner === undefined ? at : state.stamped(at, owner);
+  const space = owner === undefined ? undefined : spaceOf(owner, state);
+  const { result, writes } = executeQueueCommand(command, stamped, {
     clusterVersion: state.version.current,
     find,
-    isLive,
+    slot: owner !== undefined && catalog.isLive(owner) ? slot : undefined,
     pointers,
     space,
   });
@@ -105,7 +112,7 @@ function touchesOfRejections(
   deliveries: readonly Uint8Array[],
   { find, catalog }: EarlierState,
 ): Touches {
-  const prefix = userDataPrefix(database);
+  const prefix = touchedPrefix(database);
   const keys: KeyText[] = [];
   for (const bytes of deliveries) {
     const delivery = decodeDelivery(catalog.slots.of(database), bytes);

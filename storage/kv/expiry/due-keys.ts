@@ -5,7 +5,7 @@
 import type { WallMs } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RangeScan } from '../read/range-scan.ts';
-import { databaseOfExpiryKey, deadlineOfExpiryKey, groupOfExpiryKey } from './expiry-key.ts';
+import { slotOfExpiryKey, deadlineOfExpiryKey, groupOfExpiryKey } from './expiry-key.ts';
 
 /** A command ends at the next commit boundary once it has this many keys or key bytes. */
 const batchKeys = 250;
@@ -55,7 +55,7 @@ export async function findDueKeys(search: DueSearch, scanFrom: ScanFrom): Promis
   let ahead = search.ahead !== undefined && search.ahead > next ? search.ahead : next;
   let readCount = 0;
   await visitGroups(scanFrom(ahead), now, (group) => {
-    const hasHadTurn = (counts.get(databaseOfExpiryKey(group[0])) ?? 0) >= shareKeys * pace;
+    const hasHadTurn = (counts.get(slotOfExpiryKey(group[0])) ?? 0) >= shareKeys * pace;
     if (!hasHadTurn && !others.add(group)) return false;
     ahead = `${group.at(-1) ?? ahead}\0`;
     readCount += group.length;
@@ -123,8 +123,8 @@ class Batches {
       batch.push(key);
       this.#lastBytes += key.length;
     }
-    const database = databaseOfExpiryKey(group[0]);
-    this.#counts.set(database, (this.#counts.get(database) ?? 0) + group.length);
+    const slot = slotOfExpiryKey(group[0]);
+    this.#counts.set(slot, (this.#counts.get(slot) ?? 0) + group.length);
     return true;
   }
 }

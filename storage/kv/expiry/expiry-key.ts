@@ -25,7 +25,7 @@ import { formatVersionstamp, versionstampBytes } from '../../../api/model/index.
 const deadlineStart = expiryPrefix.length;
 const stampStart = deadlineStart + 8;
 const userStart = stampStart + versionstampBytes;
-const noDatabase = textOfWord(0xff_ff_ff_ff);
+const noSlot = textOfWord(0xff_ff_ff_ff);
 
 /** The record that an index key refers to. */
 export type ExpiryTarget = {
@@ -39,7 +39,7 @@ export type ExpiryTarget = {
 export function expiryKey({ dataKey, expiresAt, versionstamp }: ExpiryTarget): KeyText {
   const high = textOfWord(Math.floor(expiresAt / 0x1_0000_0000));
   const stamp = Buffer.from(versionstamp, 'hex').toString('latin1');
-  const marker = dataKey.startsWith(idempotencyPrefix) ? noDatabase : '';
+  const marker = dataKey.startsWith(idempotencyPrefix) ? noSlot : '';
   return expiryPrefix + high + textOfWord(expiresAt) + stamp + marker + dataKey.slice(1);
 }
 
@@ -49,13 +49,13 @@ export function decodeExpiryKey(key: KeyText): ExpiryTarget {
   if (key.length <= userStart + 4) throw malformed();
   const versionstamp = formatVersionstamp(bytesOfText(key.slice(stampStart, userStart)));
   const dataKey = isOfIdempotencyRecord(key)
-    ? idempotencyPrefix + key.slice(userStart + noDatabase.length)
+    ? idempotencyPrefix + key.slice(userStart + noSlot.length)
     : userDataKey(key.slice(userStart));
   return { dataKey, expiresAt, versionstamp };
 }
 
 export function isOfIdempotencyRecord(key: KeyText): boolean {
-  return key.startsWith(noDatabase, userStart);
+  return key.startsWith(noSlot, userStart);
 }
 
 /** Throws `CorruptionError` if the key is malformed. */
@@ -74,7 +74,7 @@ export function groupOfExpiryKey(key: KeyText): string {
 }
 
 /** Returns the four characters that number the database. */
-export function databaseOfExpiryKey(key: KeyText): string {
+export function slotOfExpiryKey(key: KeyText): string {
   return key.slice(userStart, userStart + 4);
 }
 

@@ -7,6 +7,8 @@
  *     limit      it is too early, and may succeed later
  *     notFound   the attempt is over
  */
+import { firstSlotOf } from '../catalog/slots.ts';
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/groups.ts';
@@ -57,7 +59,7 @@ export function executeMoveStep(step: wire.MoveStep, at: ApplyPosition, state: E
     case 'depart':
       return move.depart();
     case 'arrive':
-      return move.arrive(step.arrive);
+      return move.arrive(asSlot(step.arrive));
     case 'copy':
       return move.copy(step.copy);
     case 'activate':
@@ -121,7 +123,7 @@ class Move {
     return this.#is('sealed') ? this.#become({ state: 'departed' }) : over;
   }
 
-  arrive(slot: number): Effects {
+  arrive(slot: Slot): Effects {
     const { catalog } = this.#state;
     if (this.#is('arriving')) return ended('done');
     if (!this.#isNew) return over;
@@ -130,7 +132,9 @@ class Move {
     const other = catalog.slots.ownerOf(slot);
     if (catalog.isLive(other) && catalog.directory.serves(other)) return ended('limit');
     const assigned = catalog.assign(new Map([[this.#database, { slot, since: this.#at.index }]]));
-    const isUnreplaced = slot === this.#database && catalog.slots.results.of(slot).space === slot;
+    const isUnreplaced =
+      slot === firstSlotOf(this.#database) &&
+      catalog.slots.results.of(this.#database).space === this.#database;
     const space = isUnreplaced ? noWrites : this.#takeNewSpace();
     return this.#become({ ...neverHeld, state: 'arriving' }, joinWrites(assigned, space));
   }
@@ -190,7 +194,7 @@ class Move {
       ? floorAt({ now: this.#at.now + leadMsAt(revision) }, sealedIndex, this.#state)
       : Math.max(sealedIndex + lostEntriesMax, this.#at.now * 1024);
     if (state !== 'absent') return this.#own(lastIndex, catalog.slots.of(this.#database));
-    return this.#own(lastIndex, spareSlot, this.#takeNewSpace());
+    return this.#own(lastIndex, asSlot(spareSlot), this.#takeNewSpace());
   }
 
   surrender(owner: number): Effects {
@@ -245,7 +249,7 @@ class Move {
   }
 
   /** From this entry on, the database's versionstamps are above `lastIndex` (Z-6). */
-  #own(lastIndex: number, slot: number, writes: Writes = noWrites): Effects {
+  #own(lastIndex: number, slot: Slot, writes: Writes = noWrites): Effects {
     const { catalog, expiries } = this.#state;
     const since = this.#at.index;
     const lead = Math.max(0, lastIndex + 1 - since);

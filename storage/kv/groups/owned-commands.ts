@@ -1,4 +1,5 @@
 /** Keeps commands away from what this group does not own (Z-1). */
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { findBlobRecord } from '../blobs/blob-record.ts';
@@ -6,13 +7,13 @@ import { noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../expiry/expiry-key.ts';
 import type { Command } from '../model/command.ts';
-import { wordAt, type KeyText } from '../model/keyspace.ts';
+import { lastSlot, wordAt, type KeyText } from '../model/keyspace.ts';
 import { decodeTimerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
 import { kindOf } from '../records/kinds.ts';
 
 export const notOwner: Effects = { result: { kind: 'notOwner' }, writes: noWrites };
 
-export function isFrozenSlot({ directory, slots }: Catalog, slot: number): boolean {
+export function isFrozenSlot({ directory, slots }: Catalog, slot: Slot): boolean {
   return directory.isFrozen(slots.ownerOf(slot));
 }
 
@@ -24,7 +25,7 @@ export function isFrozenKey(catalog: Catalog, key: KeyText): boolean {
     return catalog.directory.isFrozen(catalog.slots.results.ownerOf(number));
   return kind?.owner === 'number'
     ? catalog.directory.isFrozen(number)
-    : isFrozenSlot(catalog, number);
+    : isFrozenSlot(catalog, asSlot(number));
 }
 
 /**
@@ -80,7 +81,7 @@ export function ownedPartOf(
       return onlyIf(!directory.isFrozen(command.database));
     case 'rejectMessages':
     case 'leaseMessages':
-      return onlyIf(!isFrozenSlot(catalog, command.database));
+      return onlyIf(!isFrozenSlot(catalog, command.slot));
     case 'enqueueTicks':
       return onlyIf(isOwnTimer(command.timer));
     case 'advanceIndex':
@@ -105,7 +106,7 @@ export function ownedPartOf(
       return {
         ...command,
         blobs: command.blobs.filter(
-          (id) => !isFrozenSlot(catalog, findBlobRecord(id, find)?.database ?? -1),
+          (id) => !isFrozenSlot(catalog, findBlobRecord(id, find)?.slot ?? lastSlot),
         ),
       };
     case 'sweepSessions':

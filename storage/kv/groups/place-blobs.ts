@@ -1,4 +1,5 @@
 /** Keeps the blobs of an arriving database apart from other databases' blobs with the same ids (Z-8). */
+import type { Slot } from '../../../base/brand.ts';
 import {
   aliasOf,
   findBlobIn,
@@ -16,7 +17,7 @@ import type { RecordText } from '../model/record.ts';
 export type Placed = { readonly records: Writes; readonly hasAliases: boolean };
 
 /** Returns the batch with this group's keys. Undefined if another slot has both the id and the alias of a blob. */
-export function placeBlobs(slot: number, batch: Writes, find: FindRecord): Placed | undefined {
+export function placeBlobs(slot: Slot, batch: Writes, find: FindRecord): Placed | undefined {
   const records = new Map<KeyText, RecordText | undefined>();
   for (const [key, record] of batch) {
     if (!isBlobRecordKey(key) && !isChunkKey(key)) {
@@ -29,7 +30,7 @@ export function placeBlobs(slot: number, batch: Writes, find: FindRecord): Place
       [id, aliasOf(slot, id)].find((each) => findBlobRecord(each, find) === undefined);
     if (place === undefined) return undefined;
     // The source may have removed the blob, and given its id to another database, before it sent the change.
-    const isOwn = findBlobRecord(id, (other) => batch.get(other))?.database === slot;
+    const isOwn = findBlobRecord(id, (other) => batch.get(other))?.slot === slot;
     records.set(withBlobId(key, place), isOwn ? record : undefined);
   }
   return { records, hasAliases: [...records.keys()].some(isAliasKey) };

@@ -2,6 +2,7 @@
  * Rewrites a database's records for another slot. A group that is set back to before a replacement has a database in the
  * slot that the replacement gave to another database, so a move may find its slot in use.
  */
+import type { Slot } from '../../../base/brand.ts';
 import {
   encodeBlob,
   findBlobRecord,
@@ -19,7 +20,7 @@ import { decodeTombstone, encodeTombstone } from '../ranges/tombstone.ts';
 import { kindOf } from '../records/kinds.ts';
 import { isMoved, type MovedKind } from './database-records.ts';
 
-export type SlotChange = { readonly from: number; readonly to: number };
+export type SlotChange = { readonly from: Slot; readonly to: Slot };
 
 type Rewrite = (record: RecordText, key: KeyText, change: SlotChange) => RecordText;
 
@@ -28,7 +29,7 @@ const unchanged: Rewrite = (record) => record;
 const rewrite: Readonly<Record<MovedKind['name'], Rewrite>> = {
   blob(record, key, { from, to }) {
     const blob = findBlobRecord(idOfBlobKey(key), () => record);
-    return blob?.database === from ? encodeBlob({ ...blob, database: to }) : record;
+    return blob?.slot === from ? encodeBlob({ ...blob, slot: to }) : record;
   },
   blobChunk: unchanged,
   blobOwner: unchanged,

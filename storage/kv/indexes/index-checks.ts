@@ -1,4 +1,5 @@
 /** The parts of a commit that name index keys: checks (Y-8), and mutations that write no key (Y-7). */
+import type { Slot } from '../../../base/brand.ts';
 import type { AtomicResult, Refusal } from '../../../api/model/index.ts';
 import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
@@ -10,15 +11,16 @@ import { pointerKeyOfName } from './pointers.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
 
 /**
- * Returns the command, whose database is a slot, with each checked index key replaced by the key of its entry. One
+ * Returns the command with each checked index key replaced by the key of its entry. One
  * without a pointer stays, and is absent, since nothing is stored under the name of a ready index.
  */
 export function resolveChecks(
   command: AtomicCommand,
+  slot: Slot,
   indexes: IndexSet,
   find: FindRecord,
 ): AtomicCommand | AtomicResult {
-  const prefix = userDataPrefix(command.database);
+  const prefix = userDataPrefix(slot);
   let { checks } = command;
   for (const [position, { key, versionstamp }] of command.checks.entries()) {
     const dataKey = prefix + textOfBytes(key);
@@ -40,11 +42,15 @@ export function resolveChecks(
   return checks === command.checks ? command : { ...command, checks };
 }
 
-/** Refuses the deletion of a range that a list would read from an index. The command's database is a slot. */
-export function findRangeRefusal(command: AtomicCommand, indexes: IndexSet): Refusal | undefined {
+/** Refuses the deletion of a range that a list would read from an index. */
+export function findRangeRefusal(
+  command: AtomicCommand,
+  slot: Slot,
+  indexes: IndexSet,
+): Refusal | undefined {
   for (const mutation of command.mutations) {
     if (mutation.kind !== 'deleteRange') continue;
-    const prefix = userDataPrefix(command.database);
+    const prefix = userDataPrefix(slot);
     const [start, end] = [prefix + textOfBytes(mutation.key), prefix + textOfBytes(mutation.end)];
     const index = indexOfSpan(indexes, { start, end });
     if (index !== undefined) return readOnly(index);

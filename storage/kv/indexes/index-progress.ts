@@ -2,6 +2,7 @@
  * Estimates how far a build or a verification has come. Nobody has counted the entries under a prefix, so this compares
  * the bytes of LevelDB's tables before and after the cursor. Not replicated.
  */
+import type { Slot } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { ProgressMeter } from '../../../base/progress-meter.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -23,7 +24,7 @@ type Deps = {
   readonly clock: Clock;
   readonly engine: () => Pick<Engine, 'tableBytesIn'>;
   readonly find: (database: number, name: string) => StoredIndex | undefined;
-  readonly entryCountOf: (slot: number) => number | undefined;
+  readonly entryCountOf: (slot: Slot) => number | undefined;
 };
 
 export class IndexProgress {

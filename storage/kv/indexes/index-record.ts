@@ -5,6 +5,7 @@
  *     "p" slot id parts after the name   a pointer: the entry's encoded key
  *     "p" slot id ff entry's key         the field values of a large entry, so that its removal need not read it
  */
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import {
   encodeKey,
   featureVersions,
@@ -30,7 +31,7 @@ import type { RecordText } from '../model/record.ts';
 import type { Span } from '../read/range-scan.ts';
 
 type IndexRecord = IndexStatus & {
-  readonly slot: number;
+  readonly slot: Slot;
   readonly id: number;
   /** The index in the creation's versionstamp. Every later write has maintained the index. */
   readonly createdAt: number;
@@ -56,9 +57,9 @@ const numberByState = { building: 1, ready: 2, failed: 3 } as const satisfies Re
 
 /** No key part starts with ff, which after 00 continues a string. */
 export function withSpans(index: IndexRecord): StoredIndex {
-  const database = userDataPrefix(index.slot);
-  const prefix = database + textOfBytes(index.prefix);
-  const name = database + textOfBytes(encodeKey([index.name]));
+  const base = userDataPrefix(index.slot);
+  const prefix = base + textOfBytes(index.prefix);
+  const name = base + textOfBytes(encodeKey([index.name]));
   const pointers = pointersPrefix + textOfWord(index.slot) + textOfWord(index.id);
   return {
     ...index,
@@ -120,7 +121,7 @@ export function decodeIndex(key: KeyText, record: RecordText): StoredIndex {
       ...(readsBuffers && { readsBuffers }),
       ...selectionOf({ depth, leadingParts, where }),
       prefix: leadingPrefix ?? selectedPrefix ?? message.prefix,
-      slot: place.readUInt32BE(0),
+      slot: asSlot(place.readUInt32BE(0)),
       id: place.readUInt32BE(4),
       state,
       next: textOfBytes(message.next),

@@ -1,4 +1,5 @@
 /** The indexes of all databases at one log index. Immutable, so a view can keep it. */
+import type { Slot } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
@@ -9,10 +10,10 @@ const none: readonly StoredIndex[] = [];
 
 export class IndexSet {
   /** No list is empty. */
-  #bySlot = new SortedMap<number, readonly StoredIndex[]>();
+  #bySlot = new SortedMap<Slot, readonly StoredIndex[]>();
   #failedCount = 0;
 
-  constructor(bySlot: ReadonlyMap<number, readonly StoredIndex[]> = new Map()) {
+  constructor(bySlot: ReadonlyMap<Slot, readonly StoredIndex[]> = new Map()) {
     for (const [slot, indexes] of bySlot) this.#put(slot, indexes);
   }
 
@@ -29,7 +30,7 @@ export class IndexSet {
   }
 
   /** Returns a database's indexes in the order of their creation. */
-  of(slot: number): readonly StoredIndex[] {
+  of(slot: Slot): readonly StoredIndex[] {
     return this.#bySlot.get(slot) ?? none;
   }
 
@@ -38,10 +39,10 @@ export class IndexSet {
     if (this.isEmpty) return none;
     let slot = 0;
     for (let at = 1; at <= 4; at += 1) slot = slot * 256 + key.charCodeAt(at);
-    return this.of(slot);
+    return this.of(slot as Slot);
   }
 
-  findByName(slot: number, name: string): StoredIndex | undefined {
+  findByName(slot: Slot, name: string): StoredIndex | undefined {
     return this.of(slot).find((index) => index.name === name);
   }
 
@@ -63,7 +64,7 @@ export class IndexSet {
     return changed;
   }
 
-  #put(slot: number, indexes: readonly StoredIndex[]): void {
+  #put(slot: Slot, indexes: readonly StoredIndex[]): void {
     this.#failedCount += countFailed(indexes) - countFailed(this.of(slot));
     this.#bySlot = this.#bySlot.with(slot, indexes.length === 0 ? undefined : indexes);
   }

@@ -2,6 +2,7 @@
 import { selectionOf, type IndexDefinition, type Value } from '../../../api/model/index.ts';
 import {
   bytesOfText,
+  firstSlot,
   textOfBytes,
   userDataPrefix,
   userDataPrefixBytes,
@@ -14,7 +15,7 @@ export type IndexKeysOf = (key: Uint8Array, value: Value) => readonly Uint8Array
 
 export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
   const { name, prefix, fields, unique, readsBuffers } = definition;
-  const unstored = { slot: 0, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
+  const unstored = { slot: firstSlot, id: 0, createdAt: 0, scanned: 0, isDropped: false, next: '' };
   const index = withSpans({
     name,
     prefix,
@@ -27,7 +28,7 @@ export function indexKeysOf(definition: IndexDefinition): IndexKeysOf {
   });
   const start = index.names.start.slice(userDataPrefixBytes);
   return (key, value) => {
-    const dataKey = userDataPrefix(0) + textOfBytes(key);
+    const dataKey = userDataPrefix(firstSlot) + textOfBytes(key);
     const [parts = []] = covers(index, dataKey) ? partsOf([index], dataKey, value) : [];
     if (typeof parts === 'string') return parts;
     return parts.map((part) =>

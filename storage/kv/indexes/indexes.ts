@@ -5,6 +5,7 @@
  *     create --> building --> ready --- drop ---> dropped --> gone, once its pointers are removed
  *                    +------> failed -- drop, or create again --^
  */
+import type { Slot } from '../../../base/brand.ts';
 import { indexesMax, isSameIndex, selectionOf } from '../../../api/model/index.ts';
 import type { IndexDefinition, IndexStatus } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -15,8 +16,8 @@ import {
   bytesOfText,
   indexesPrefix,
   metaIndexesKey,
+  slotAt,
   userDataPrefixBytes,
-  wordAt,
   type KeyText,
 } from '../model/keyspace.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
@@ -39,15 +40,15 @@ export class Indexes {
   /** By key: indexes from two groups may share an id. Apply must not depend on the order, which differs after a restart. */
   #unfinished = new Map<KeyText, StoredIndex>();
   /** By slot: the dropped and failed indexes among those. */
-  readonly #removing = new SetMap<number, StoredIndex>();
-  readonly #changedSlots = new Set<number>();
+  readonly #removing = new SetMap<Slot, StoredIndex>();
+  readonly #changedSlots = new Set<Slot>();
   #newestId = 0;
 
   static async read(engine: Engine): Promise<Indexes> {
     const indexes = new Indexes();
     indexes.#newestId = readCount(engine, metaIndexesKey, 'indexes');
     if (indexes.#newestId === 0) return indexes;
-    const bySlot = new Map<number, StoredIndex[]>();
+    const bySlot = new Map<Slot, StoredIndex[]>();
     await forEachRecord(engine, indexesPrefix, (key, record) => {
       const index = decodeIndex(key, record);
       if (!index.isDropped) bySlot.set(index.slot, [...(bySlot.get(index.slot) ?? []), index]);
@@ -77,14 +78,14 @@ export class Indexes {
   }
 
   /** Returns the slots whose indexes have changed since the last call. */
-  takeChangedSlots(): readonly number[] {
+  takeChangedSlots(): readonly Slot[] {
     const slots = [...this.#changedSlots];
     this.#changedSlots.clear();
     return slots;
   }
 
   findUnfinished({ id, from }: AdvanceIndexCommand): StoredIndex | undefined {
-    return this.#unfinished.get(indexKey({ slot: wordAt(from, 1), id }));
+    return this.#unfinished.get(indexKey({ slot: slotAt(from, 1), id }));
   }
 
   /** See groups/adopt.ts. */
@@ -98,13 +99,13 @@ export class Indexes {
   }
 
   /** Returns true while the pointers of a dropped or failed index of the slot are being removed. */
-  isRemoving(slot: number): boolean {
+  isRemoving(slot: Slot): boolean {
     return this.#removing.of(slot).size > 0;
   }
 
   /** Replaces a failed index of that name. Only a load into an empty slot may pass a `status`. */
   create(
-    slot: number,
+    slot: Slot,
     definition: IndexDefinition,
     createdAt: number,
     status: Pick<IndexStatus, 'state' | 'failure'> = { state: 'building' },
@@ -140,14 +141,14 @@ export class Indexes {
     return changed(false, new Map([...dropped, ...stored, [metaIndexesKey, String(id)]]));
   }
 
-  drop(slot: number, name: string): Effects {
+  drop(slot: Slot, name: string): Effects {
     const index = this.#set.findByName(slot, name);
     if (index === undefined) return changed(false, noWrites);
     const next = isMaintained(index) ? index.pointers.start : index.next;
     return changed(true, this.#store({ ...index, isDropped: true, next }));
   }
 
-  dropAll(slot: number): Writes {
+  dropAll(slot: Slot): Writes {
     return new Map(this.#set.of(slot).flatMap(({ name }) => [...this.drop(slot, name).writes]));
   }
 
@@ -167,7 +168,7 @@ export class Indexes {
    * Returns the pointers for `writes` to a staged database, which nobody can be refused: an index fails instead. If they
    * are too many for one log entry, the index is built after the database is published.
    */
-  load(slot: number, writes: Writes, source: DraftSource): Writes {
+  load(slot: Slot, writes: Writes, source: DraftSource): Writes {
     const indexes = this.#set.of(slot).filter((index) => index.state === 'ready');
     if (indexes.length === 0) return noWrites;
     const draft = new PointerDraft(this.#set, source);

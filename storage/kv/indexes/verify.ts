@@ -4,6 +4,7 @@
  *
  * A cursor is the index's id, then the storage key at which to go on.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { IndexNotFoundError } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { bytesOfText, textOfBytes, textOfWord, userDataPrefixBytes } from '../model/keyspace.ts';
@@ -56,10 +57,11 @@ const scanLimit = { countMax: 256, bytesMax: 256 * 1024 };
 /** `database` is a slot. Throws `IndexNotFoundError`, `IndexNotReadyError` or `ViewEndedError`. */
 export async function verifyPage(
   indexes: IndexSet,
-  { database, name, cursor, isLate = () => false }: VerifyRequest,
+  slot: Slot,
+  { name, cursor, isLate = () => false }: VerifyRequest,
   records: ViewRecords,
 ): Promise<VerifiedPage> {
-  const index = indexes.findByName(database, name);
+  const index = indexes.findByName(slot, name);
   if (index === undefined) throw new IndexNotFoundError(`There is no index "${name}"`);
   requireReady(index);
   const id = textOfWord(index.id);

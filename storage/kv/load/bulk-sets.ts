@@ -2,6 +2,7 @@
  * The fast path for a commit of many plain sets, as an import sends. No set depends on another, so they are encoded
  * straight into the write buffer. The writes and their order equal those of atomic.ts, and so does the state hash.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { versionstampAt } from '../../../api/model/index.ts';
 import { executeAtomic, type AtomicOutcome } from '../atomic.ts';
 import type { FindRecord } from '../effects.ts';
@@ -29,6 +30,7 @@ export function isBulkOfSets({ mutations, enqueues, acknowledgements }: AtomicCo
 /** Adds the sets to `writes` if the checks pass. The database must have no index. */
 export function commitBulkOfSets(
   command: AtomicCommand,
+  slot: Slot,
   { index, now }: ApplyPosition,
   find: FindRecord,
   findHead: FindRecord,
@@ -37,12 +39,12 @@ export function commitBulkOfSets(
   const versionstamp = versionstampAt(index);
   const { result } = executeAtomic(
     { ...command, mutations: [] },
-    { versionstamp, now },
+    { slot, versionstamp, now },
     find,
     findHead,
   );
   if (result.kind !== 'committed') return result;
-  const prefix = userDataPrefix(command.database);
+  const prefix = userDataPrefix(slot);
   for (const mutation of command.mutations)
     if (mutation.kind === 'set')
       writes.addValue(prefix, mutation.key, mutation.value, versionstamp);

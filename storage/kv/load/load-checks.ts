@@ -1,7 +1,7 @@
 /** Checks a load step before it enters the log. Apply and every later read trust what it stores. */
 import { isCount } from '../../../base/brand.ts';
 import { indexesMax, uploadedBlob, type LoadAction } from '../../../api/model/index.ts';
-import { queuesPrefix, userDataPrefix, type KeyText } from '../model/keyspace.ts';
+import { firstSlot, queuesPrefix, userDataPrefix, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
@@ -18,12 +18,12 @@ const chunkBytesMax = 1024 * 1024;
 /** Records travel as those of database 0. */
 const isValid: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => boolean> =
   {
-    entry: (key, record) => key.startsWith(userDataPrefix(0)) && isValidRecord(key, record),
+    entry: (key, record) => key.startsWith(userDataPrefix(firstSlot)) && isValidRecord(key, record),
     slot: (key, record) =>
       isFloor([key, record]) && /^\d{1,16}$/.test(record) && Number(record) < numberMax,
     idempotency: isValidResult,
     index: isValidRecord,
-    queue: (key, record) => key.startsWith(queuesPrefix(0)) && isValidRecord(key, record),
+    queue: (key, record) => key.startsWith(queuesPrefix(firstSlot)) && isValidRecord(key, record),
   };
 
 /** Returns what is wrong with the step's content, if anything. */

@@ -2,6 +2,7 @@
  * A load's first step may have a floor: the index that the database's versionstamps must exceed, because its data comes
  * from another log (Z-6). It travels as the slot record of database 0.
  */
+import { firstSlotOf } from '../catalog/slots.ts';
 import type { LoadCommand } from '../../../api/model/index.ts';
 import { catchUpGroup, floorAt, hasJumps } from '../apply-jumps.ts';
 import type { StagedDatabase } from '../catalog/catalog-record.ts';
@@ -47,6 +48,11 @@ export function loadFloor(
     { index: 0, offset: lead },
     { index: at.index, offset },
   ];
-  const assignment = { slot: number, since: load.beganAt, offset, ...(offset < lead && { steps }) };
+  const assignment = {
+    slot: firstSlotOf(number),
+    since: load.beganAt,
+    offset,
+    ...(offset < lead && { steps }),
+  };
   return joinWrites(caughtUp, catalog.assign(new Map([[number, assignment]])));
 }

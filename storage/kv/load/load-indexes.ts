@@ -3,13 +3,13 @@
  * follow. So a ready index is ready when the database is published, and no input can make the two disagree.
  */
 import { featureVersions, isSelective } from '../../../api/model/index.ts';
-import { asWallMs, type WallMs } from '../../../base/brand.ts';
+import { asWallMs, type Slot, type WallMs } from '../../../base/brand.ts';
 import { joinWrites, noWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { decodeIndex, encodeIndex, indexKey, type StoredIndex } from '../indexes/index-record.ts';
 import { IndexSet } from '../indexes/index-set.ts';
 import { PointerDraft } from '../indexes/pointer-draft.ts';
-import { indexesPrefix, userDataPrefix } from '../model/keyspace.ts';
+import { firstSlot, indexesPrefix, userDataPrefix } from '../model/keyspace.ts';
 import type { ListedEntry } from '../read/range-scan.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
 
@@ -21,7 +21,7 @@ export function isDefinition([key]: SnapshotRecord): boolean {
 }
 
 export function toDefinition(index: StoredIndex): SnapshotRecord {
-  return [indexKey({ slot: 0, id: index.id }), encodeIndex({ ...index, next: '' })];
+  return [indexKey({ slot: firstSlot, id: index.id }), encodeIndex({ ...index, next: '' })];
 }
 
 /** Stops at a definition that conflicts with an earlier one. The writes must be stored either way. */
@@ -49,12 +49,7 @@ function asReadAt(version: number, index: StoredIndex): StoredIndex {
 }
 
 /** Each chunk of a blob replaces its header, which `Indexes.load` would take for a repeated key. */
-export function indexBlobHeader(
-  slot: number,
-  header: Writes,
-  now: WallMs,
-  state: Executor,
-): Writes {
+export function indexBlobHeader(slot: Slot, header: Writes, now: WallMs, state: Executor): Writes {
   const ready = state.indexes.set.of(slot).filter((index) => index.state === 'ready');
   if (ready.length === 0) return noWrites;
   const source = state.sourceAt(now);

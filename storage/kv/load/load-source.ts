@@ -1,4 +1,5 @@
 /** Reads a state that no longer changes, for a restore. */
+import { asSlot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
 import type { DatabaseAddress } from '../catalog/slots.ts';
@@ -9,8 +10,10 @@ import {
   asBuffer,
   bytesOfText,
   expiryPrefix,
+  firstSlot,
   queuesPrefix,
   queuesPrefixBytes,
+  slotAfter,
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
@@ -106,7 +109,7 @@ export async function countOverdue(
       for (const { key } of page) {
         if (isOfIdempotencyRecord(key)) continue;
         const dataKey = asBuffer(bytesOfText(decodeExpiryKey(key).dataKey));
-        const database = machine.catalog.slots.ownerOf(dataKey.readUInt32BE(1));
+        const database = machine.catalog.slots.ownerOf(asSlot(dataKey.readUInt32BE(1)));
         const isLive = database === 0 || machine.catalog.find(database) !== undefined;
         if (!isLive || database !== (only ?? database)) continue;
         if (machine.get(database, dataKey.subarray(userDataPrefixBytes)) !== undefined) count += 1;
@@ -122,7 +125,9 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
   const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
   for await (const page of pagesOf(view.scan({ database, ...everything }))) {
     for (const part of splitForIndexes(page, indexes)) {
-      const chunk = encodeRecords(part.map(({ key, record }) => [userDataPrefix(0) + key, record]));
+      const chunk = encodeRecords(
+        part.map(({ key, record }) => [userDataPrefix(firstSlot) + key, record]),
+      );
       const entryBytes = part.reduce(
         (sum, { key, record }) => sum + key.length + valueBytesOf(record),
         0,
@@ -133,11 +138,11 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
 }
 
 async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
-  const queues = { start: queuesPrefix(slot), end: queuesPrefix(slot + 1) };
+  const queues = { start: queuesPrefix(slot), end: queuesPrefix(slotAfter(slot)) };
   for await (const page of pagesOf(view.scanStored(queues))) {
     const chunk = encodeRecords(
       page.map(({ key, record }) => [
-        queuesPrefix(0) + key.slice(queuesPrefixBytes),
+        queuesPrefix(firstSlot) + key.slice(queuesPrefixBytes),
         withoutPause(key, record),
       ]),
     );
@@ -172,7 +177,7 @@ async function* readResults({
 }
 
 async function* readBlobs({ machine, view, database, slot }: Source): AsyncGenerator<LoadAction> {
-  const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slot + 1))];
+  const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slotAfter(slot)))];
   for await (const page of pagesOf(view.scanStored({ start, end }))) {
     for (const owner of page) {
       const key = bytesOfText(owner.key.slice(start.length));

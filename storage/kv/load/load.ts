@@ -2,6 +2,7 @@
  * Applies the steps that load a database (api/model/load.ts). Their content was checked before it was proposed
  * (load-checks.ts). No client can reach a staged database, so watches and change feeds are not told of its writes.
  */
+import { firstSlotOf } from '../catalog/slots.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { StagedDatabase } from '../catalog/catalog-record.ts';
 import { unknown } from '../codec-fields.ts';
@@ -44,7 +45,7 @@ const firstStep: ByKind<'load', 'first', LoadFirst> = {
     isComplete: true,
   }),
   index(records, { number }, at, state) {
-    const place = { slot: number, createdAt: state.stamped(at, number).index };
+    const place = { slot: firstSlotOf(number), createdAt: state.stamped(at, number).index };
     return loadDefinitions(records.filter(isDefinition), place, state);
   },
 };
@@ -135,7 +136,7 @@ function loadRecords(
     const prefix = kind.prefix + slot;
     store[kind.name](kind.owner === 'slot' ? prefix + given.slice(prefix.length) : given, record);
   }
-  const pointers = indexes.load(database.number, writes, state.sourceAt(now));
+  const pointers = indexes.load(firstSlotOf(database.number), writes, state.sourceAt(now));
   const tracked = joinWrites(expiries.track(writes), blobs.track(writes.keys(), now));
   return joinWrites(
     joinWrites(tracked, pointers),
@@ -154,13 +155,14 @@ function loadBlobChunk(
   const expiresAt = action.expiresAt === 0 ? undefined : action.expiresAt;
   // No reader will see this blob, and its earlier chunks may have been removed.
   if (expiresAt !== undefined && expiresAt <= at.now) return noWrites;
-  const key = userDataPrefix(database.number) + textOfBytes(action.key);
-  const taken = takeId(state, at.index, (id) => isBlobIdTaken(database.number, id, state.findHead));
-  const appended = blobs.append({ ...action, key, database: database.number }, taken.id);
+  const slot = firstSlotOf(database.number);
+  const key = userDataPrefix(slot) + textOfBytes(action.key);
+  const taken = takeId(state, at.index, (id) => isBlobIdTaken(slot, id, state.findHead));
+  const appended = blobs.append({ ...action, key, slot }, taken.id);
   if (appended === undefined) return undefined;
   const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
   const header = new Map([[key, encodeRecord(value, versionstampOf(database, state), expiresAt)]]);
-  const pointers = indexBlobHeader(database.number, header, at.now, state);
+  const pointers = indexBlobHeader(slot, header, at.now, state);
   return joinWrites(
     joinWrites(expiries.track(header), appended.writes),
     joinWrites(taken.writes, pointers),

@@ -1,12 +1,12 @@
 /** The commands and stored headers of blobs. api/model/blob.ts describes the layouts. */
 import { inlineBlob, uploadedBlob } from '../../../api/model/index.ts';
-import { isCount, type Term } from '../../../base/brand.ts';
+import { isCount, type DatabaseNumber, type Term } from '../../../base/brand.ts';
 import { asBuffer } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 import { readNumeric } from './value-codec.ts';
 
 /** `blob` is the id of the upload (groups/group-ids.ts). */
-export type BlobCommand = { readonly database: number; readonly origin?: Origin } & (
+export type BlobCommand = { readonly database: DatabaseNumber; readonly origin?: Origin } & (
   | { readonly kind: 'beginBlob' }
   /** Idempotent, in any order. Empty `data` only keeps the upload alive. */
   | {

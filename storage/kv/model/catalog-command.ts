@@ -9,12 +9,12 @@ import type {
   TokenKind,
   TokenScope,
 } from '../../../api/model/index.ts';
-import type { Term } from '../../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../../base/brand.ts';
 import type { KeyText } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 
 type KeyChange = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** 16 hex digits. A repeat of the request changes nothing. */
   readonly requestId: string;
   readonly origin?: Origin;
@@ -74,7 +74,7 @@ export type CatalogCommand =
       readonly hash: string;
       readonly tokenKind: TokenKind;
       /** Database number; 0 for `admin`. */
-      readonly database: number;
+      readonly database: DatabaseNumber;
       readonly label: string;
       /** If its expiry has passed, the outcome is `notFound` with `id`. */
       readonly scope?: TokenScope | undefined;
@@ -91,7 +91,7 @@ export type CatalogCommand =
 export type ClearDatabaseCommand = {
   readonly kind: 'clearDatabase';
   readonly term: Term;
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Storage keys to delete. */
   readonly keys: readonly KeyText[];
   /** No keys remain. */

@@ -11,7 +11,7 @@ import type {
   Predecessor,
   SessionRequest,
 } from '../../../api/model/index.ts';
-import type { Term } from '../../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../../base/brand.ts';
 import type { RecordBackupCommand, SetBackupCommand } from './backup.ts';
 import type { BlobCommand, BlobResult, RemoveBlobsCommand } from './blob.ts';
 import type { AdvanceIndexCommand, IndexCommand, IndexResult } from './index-command.ts';
@@ -42,7 +42,7 @@ export type CommandCheck = Check & { readonly range?: CheckedRange };
 export type AtomicCommand = {
   readonly kind: 'atomic';
   /** 0 is the default database. */
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly checks: readonly CommandCheck[];
   readonly mutations: readonly Mutation[];
   /** Executed in order after the mutations. At most 65,536. */
@@ -83,7 +83,7 @@ export type Idempotency = {
 /** An empty `record` deletes. */
 export type SetImportRecordCommand = {
   readonly kind: 'setImportRecord';
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly id: string;
   readonly record: Uint8Array;
   readonly origin?: Origin;
@@ -95,14 +95,14 @@ export type ClientCommand =
       readonly kind: 'openSession';
       readonly ttlMs: number;
       /** The only database that the session may write to; absent for the default. */
-      readonly database?: number;
+      readonly database?: DatabaseNumber;
       readonly origin?: Origin;
     }
   | {
       readonly kind: 'closeSession';
       readonly session: number;
       /** The session's database. */
-      readonly database?: number;
+      readonly database?: DatabaseNumber;
       readonly origin?: Origin;
     }
   | SetBackupCommand

@@ -1,11 +1,11 @@
 /** The commands that create, fill and drop indexes (Y-6). */
 import type { IndexDefinition } from '../../../api/model/index.ts';
-import type { Term } from '../../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../../base/brand.ts';
 import type { KeyText } from './keyspace.ts';
 import type { Origin } from './origin.ts';
 
 /** A definition must pass `validateIndex` before it is proposed. */
-export type IndexCommand = { readonly database: number; readonly origin?: Origin } & (
+export type IndexCommand = { readonly database: DatabaseNumber; readonly origin?: Origin } & (
   | ({ readonly kind: 'createIndex' } & IndexDefinition)
   | { readonly kind: 'dropIndex'; readonly name: string }
 );

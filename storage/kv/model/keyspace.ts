@@ -4,7 +4,7 @@
  *
  * Keys are latin1 strings, one character per byte: they compare like the bytes and can be `Map` keys.
  */
-import { isCount } from '../../../base/brand.ts';
+import { asSlot, isCount, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
 import { kindOf, prefixOf } from '../records/kinds.ts';
@@ -15,20 +15,37 @@ const queuePrefix = prefixOf('queue');
 /** A storage key as latin1 text. */
 export type KeyText = string;
 
-/** Returns the prefix of all user keys in `database`. */
-export function userDataPrefix(database: number): KeyText {
-  if (database === 0) return defaultDatabasePrefix;
-  invariant(
-    Number.isInteger(database) && database > 0 && database <= 0xff_ff_ff_ff,
-    () => `not a database id: ${database}`,
-  );
-  return entryPrefix + textOfWord(database);
+/** The first slot of the default database. The records of a load also carry it, until they are placed. */
+export const firstSlot = asSlot(0);
+/** No database ever has it. */
+export const lastSlot = asSlot(0xff_ff_ff_ff);
+
+/** Returns the prefix of all user keys in `slot`. */
+export const userDataPrefix: (slot: Slot) => KeyText = entriesPrefix;
+
+/** Returns the prefix of a database's keys in `Touches` and footprints, which is no prefix of stored keys. */
+export const touchedPrefix: (database: DatabaseNumber) => KeyText = entriesPrefix;
+
+function entriesPrefix(word: number): KeyText {
+  if (word === 0) return defaultDatabasePrefix;
+  invariant(word >>> 0 === word, () => `not a database id: ${word}`);
+  return entryPrefix + textOfWord(word);
 }
 
-/** Returns the prefix of all queue keys in `database`; see queue/queue-keys.ts. */
-export function queuesPrefix(database: number): KeyText {
-  invariant(database >>> 0 === database, () => `not a database id: ${database}`);
-  return queuePrefix + textOfWord(database);
+/** Returns the prefix of all queue keys in `slot`; see queue/queue-keys.ts. */
+export function queuesPrefix(slot: Slot): KeyText {
+  invariant(slot >>> 0 === slot, () => `not a database id: ${slot}`);
+  return queuePrefix + textOfWord(slot);
+}
+
+/** Reads the slot in a storage key. */
+export function slotAt(key: KeyText, at: number): Slot {
+  return asSlot(wordAt(key, at));
+}
+
+/** For the end of a range of keys. */
+export function slotAfter(slot: Slot): Slot {
+  return asSlot(slot + 1);
 }
 
 export function isQueuesKey(key: KeyText): boolean {
@@ -40,7 +57,7 @@ export const queuesPrefixBytes = 5;
 /** See queue/queue-timers.ts. */
 export const queueTimersPrefix = prefixOf('queueTimer');
 
-/** Returns the queue key for the tail of a timer key: the database number and what follows it. */
+/** Returns the queue key for the tail of a timer key: the slot and what follows it. */
 export function queueKeyOfTimer(rest: string): KeyText {
   return queuePrefix + rest;
 }
@@ -116,14 +133,14 @@ export const ownershipsPrefix = prefixOf('ownership');
 export const metaIdsKey = prefixOf('idCount');
 export const metaJumpsKey = prefixOf('jumps');
 
-export function databaseKey(database: number): KeyText {
+export function databaseKey(database: DatabaseNumber): KeyText {
   return databasesPrefix + textOfWord(database);
 }
 
 /** Followed by the database number; see catalog/slots.ts. */
 export const slotsPrefix = prefixOf('slot');
 
-export function slotKey(database: number): KeyText {
+export function slotKey(database: DatabaseNumber): KeyText {
   return slotsPrefix + textOfWord(database);
 }
 
@@ -133,7 +150,7 @@ export function tokenKey(id: string): KeyText {
 }
 
 /** Its record is the id of the database that an administrator dropped (Z-15). */
-export function dropOrderKey(database: number): KeyText {
+export function dropOrderKey(database: DatabaseNumber): KeyText {
   return prefixOf('dropOrder') + textOfWord(database);
 }
 
@@ -228,7 +245,7 @@ export function idOfSessionKey(key: KeyText): number {
 export const expiryPrefix = prefixOf('expiry');
 export const expiryEnd = String.fromCharCode(expiryPrefix.charCodeAt(0) + 1);
 
-/** `rest` is the database number and the user key. */
+/** `rest` is the slot and the user key. */
 export function userDataKey(rest: string): KeyText {
   return entryPrefix + rest;
 }

@@ -1,11 +1,12 @@
 /** Queue commands other than atomic operations, and their results. */
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import type { Origin } from './origin.ts';
 
 export type QueueCommand =
   | {
       /** Settles each delivery independently. A stale delivery has no effect (N-4). */
       readonly kind: 'settleMessages';
-      readonly database: number;
+      readonly database: DatabaseNumber;
       /** Deliveries, in the form of `encodeDelivery`. */
       readonly acknowledge: readonly Uint8Array[];
       readonly reject: readonly Uint8Array[];
@@ -16,7 +17,7 @@ export type QueueCommand =
   | {
       /** Deletes or re-enqueues dead letters. */
       readonly kind: 'changeDeadLetters';
-      readonly database: number;
+      readonly database: DatabaseNumber;
       readonly topic: string;
       readonly numbers: readonly number[];
       readonly isRetry: boolean;
@@ -28,14 +29,14 @@ export type InternalQueueCommand =
   | {
       /** Rejects deliveries whose consumers disconnected or timed out. */
       readonly kind: 'rejectMessages';
-      readonly database: number;
+      readonly slot: Slot;
       readonly deliveries: readonly Uint8Array[];
       readonly errors?: readonly string[];
     }
   | {
       /** Stores the length of these ordered messages' leases (A-17). 0 ends the deliveries, and uses up no attempt. */
       readonly kind: 'leaseMessages';
-      readonly database: number;
+      readonly slot: Slot;
       readonly deliveries: readonly Uint8Array[];
       readonly leaseMs: number;
     }

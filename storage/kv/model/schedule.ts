@@ -1,5 +1,5 @@
 /** Schedules, which enqueue a message for each tick of a cron expression (N-8), and their commands. */
-import type { Term } from '../../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../../base/brand.ts';
 import type { Origin } from './origin.ts';
 
 export type Timing = { readonly cron: string; readonly timeZone: string };
@@ -13,7 +13,7 @@ export type Schedule = Timing & {
   readonly orderingKey?: string | undefined;
 };
 
-export type ScheduleCommand = { readonly database: number; readonly origin?: Origin } & (
+export type ScheduleCommand = { readonly database: DatabaseNumber; readonly origin?: Origin } & (
   | ({ readonly kind: 'setSchedule' } & Schedule)
   | { readonly kind: 'deleteSchedule'; readonly name: string }
 );

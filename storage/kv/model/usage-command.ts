@@ -1,6 +1,6 @@
 /** The commands of usage and quotas. Those of clients have a `catalog` result. */
 import type { Quota } from '../../../api/model/index.ts';
-import type { Term } from '../../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../../base/brand.ts';
 import type { Origin } from './origin.ts';
 
 /** The databases in one `addReads`. */
@@ -9,14 +9,14 @@ export const readCountsMax = 10_001;
 export type UsageCommand =
   | {
       readonly kind: 'setQuota';
-      readonly database: number;
+      readonly database: DatabaseNumber;
       /** An absent limit stays as it is. */
       readonly quota: Partial<Quota>;
       readonly origin?: Origin;
     }
   | {
       readonly kind: 'addReads';
-      readonly reads: readonly { readonly database: number; readonly count: number }[];
+      readonly reads: readonly { readonly database: DatabaseNumber; readonly count: number }[];
       readonly origin?: Origin;
     };
 
@@ -24,7 +24,7 @@ export type UsageCommand =
 export type RecordSizeCommand = {
   readonly kind: 'recordSize';
   readonly term: Term;
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** After the entry at `index`, the database had `bytes`, and its `TrackedSize` had `added`. */
   readonly index: number;
   readonly bytes: number;

@@ -4,7 +4,7 @@
  *
  * Changing a limit below changes the log format (N-6).
  */
-import type { WallMs } from '../../../base/brand.ts';
+import type { Slot, WallMs } from '../../../base/brand.ts';
 import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
@@ -60,7 +60,7 @@ export type QueueCommitAt = {
 };
 
 /** The queue-related fields of an atomic operation. */
-type QueueWrite = Pick<AtomicCommand, 'database' | 'acknowledgements' | 'enqueues'>;
+type QueueWrite = Pick<AtomicCommand, 'acknowledgements' | 'enqueues'>;
 
 export class QueueCommit {
   /** The positions of the enqueues that were dropped as duplicates. */
@@ -91,40 +91,40 @@ export class QueueCommit {
   }
 
   /** Returns the positions of the acknowledgements whose deliveries are stale. */
-  findStale({ database, acknowledgements = [] }: QueueWrite): readonly number[] {
+  findStale({ acknowledgements = [] }: QueueWrite, slot: Slot): readonly number[] {
     return acknowledgements.flatMap((bytes, position) => {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       return delivery !== undefined && this.#isCurrent(delivery) ? [] : [position];
     });
   }
 
   /** Acknowledges, then enqueues. If it returns a rejection message, the caller must discard all writes. */
-  execute({ database, acknowledgements = [], enqueues = [] }: QueueWrite): string | undefined {
+  execute({ acknowledgements = [], enqueues = [] }: QueueWrite, slot: Slot): string | undefined {
     for (const bytes of acknowledgements) {
-      const delivery = decodeDelivery(database, bytes);
+      const delivery = decodeDelivery(slot, bytes);
       if (delivery !== undefined) this.acknowledge(delivery);
       if (this.#releasedBytes > releasedBytesMax) return tooMuchReleased;
     }
     for (const [position, enqueue] of enqueues.entries()) {
-      const refusal = this.enqueue(database, enqueue, position);
+      const refusal = this.enqueue(slot, enqueue, position);
       if (refusal !== undefined) return refusal;
     }
     return undefined;
   }
 
   /** Adds the commit's enqueue number `position`. Returns a rejection message on failure. */
-  enqueue(database: number, enqueue: Enqueue, position: number): string | undefined {
+  enqueue(slot: Slot, enqueue: Enqueue, position: number): string | undefined {
     const { delayMs, topic = '', deduplication, payload, keysIfUndelivered, backoffMs } = enqueue;
     const { versionstamp, now } = this.#at;
     const { tickMs, orderingKey } = enqueue;
     const message = { payload, keysIfUndelivered, backoffMs, attempts: 0, tickMs, orderingKey };
     if (delayMs === undefined) {
       // A legacy entry must replay to exactly the writes that it first produced.
-      const place = { database, deadlineMs: enqueue.deadlineMs, versionstamp, position };
+      const place = { slot, deadlineMs: enqueue.deadlineMs, versionstamp, position };
       this.#writes.set(queueKey(place), encodeQueuedMessage(message));
       return undefined;
     }
-    const queue = { database, topic };
+    const queue = { slot, topic };
     const key = deduplication?.key;
     if (deduplication !== undefined) {
       const outcome = this.#reserve(queue, deduplication);
@@ -143,7 +143,7 @@ export class QueueCommit {
       return undefined;
     }
     this.#writes.set(
-      queueKey({ database, topic, deadlineMs, versionstamp, position }),
+      queueKey({ slot, topic, deadlineMs, versionstamp, position }),
       encodeQueuedMessage(stored),
     );
     this.#count(queue, { messages: 1 });
@@ -230,7 +230,7 @@ export class QueueCommit {
       const message = { payload, keysIfUndelivered, backoffMs, tickMs, deadlineMs: 0, delayMs: 0 };
       const exclusive = key && { deduplication: { key, windowMs: 0 } };
       this.enqueue(
-        queue.database,
+        queue.slot,
         { topic: queue.topic, orderingKey, ...message, ...exclusive },
         count,
       );
@@ -268,8 +268,8 @@ export class QueueCommit {
   #remove(delivery: Delivery): QueuedMessage | undefined {
     const message = this.#findMessage(delivery);
     if (message === undefined) return undefined;
-    const { database, topic } = decodeQueueKey(delivery.key);
-    const queue = { database, topic };
+    const { slot, topic } = decodeQueueKey(delivery.key);
+    const queue = { slot, topic };
     this.#writes.set(delivery.key, undefined);
     this.#count(queue, { messages: -1 });
     const { deduplicationKey } = message;
@@ -314,7 +314,7 @@ export class QueueCommit {
     targets: readonly Uint8Array[],
   ): void {
     const { now, versionstamp } = this.#at;
-    const { database, topic, ...place } = decodeQueueKey(key);
+    const { slot, topic, ...place } = decodeQueueKey(key);
     const id: MessageId = { versionstamp: place.versionstamp, position: place.position };
     const value = encodeRecord(
       { bytes: message.payload, encoding: 'v8' },
@@ -322,14 +322,14 @@ export class QueueCommit {
     );
     let error = cause;
     for (const target of targets) {
-      const dataKey = userDataPrefix(database) + textOfBytes(target);
+      const dataKey = userDataPrefix(slot) + textOfBytes(target);
       const refusal = this.#pointers?.commit([[dataKey, value]]);
       // No caller can be refused, so the dead letter keeps the payload and the reason.
       if (refusal === undefined) this.#writes.set(dataKey, value);
       else
         error = `A key of keysIfUndelivered was not written. ${refusal.message}. ${cause}`.trim();
     }
-    const queue = { database, topic };
+    const queue = { slot, topic };
     const number = this.#summaryOf(queue).newestDeadLetter + 1;
     if (number > deadLettersMax) {
       this.#removeDeadLetter(queue, deadLetterKey(queue, number - deadLettersMax));

@@ -13,7 +13,7 @@
  * A message's key ends with its place: deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages
  * therefore sort by due time, then by commit. A held message has the time of its enqueue instead of a deadline.
  */
-import { isCount } from '../../../base/brand.ts';
+import { asSlot, isCount, type Slot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { KeyText } from '../model/keyspace.ts';
@@ -28,14 +28,14 @@ import {
 import { isTopic, logIndexOfVersionstamp, versionstampBytes } from '../../../api/model/index.ts';
 
 /** Deno KV's single queue is the default queue, whose topic is empty. */
-export type QueueName = { readonly database: number; readonly topic: string };
+export type QueueName = { readonly slot: Slot; readonly topic: string };
 
 /** A message's stable identity: the commit that enqueued it, and its 0-based position in that commit. */
 export type MessageId = { readonly versionstamp: Uint8Array; readonly position: number };
 
 /** The components of a message's key. */
 export type MessageKeyParts = MessageId & {
-  readonly database: number;
+  readonly slot: Slot;
   /** Absent for the default queue. */
   readonly topic?: string;
   /** Unix ms. */
@@ -63,8 +63,8 @@ const attemptsBytes = 4;
 export { isTopic };
 
 export function queueKey(place: MessageKeyParts): KeyText {
-  const { database, topic = '', deadlineMs } = place;
-  return messagesBase({ database, topic }) + placeAt(deadlineMs, place);
+  const { slot, topic = '', deadlineMs } = place;
+  return messagesBase({ slot, topic }) + placeAt(deadlineMs, place);
 }
 
 export function placeAt(deadlineMs: number, { versionstamp, position }: MessageId): Place {
@@ -85,8 +85,8 @@ export function isPlace(text: string): boolean {
   return text === headPlace || (text.startsWith(end) && parseKeyParts(text) !== undefined);
 }
 
-export function heldKey({ database, topic }: QueueName, place: Place): KeyText {
-  return queuesPrefix(database) + held + topic + end + place;
+export function heldKey({ slot, topic }: QueueName, place: Place): KeyText {
+  return queuesPrefix(slot) + held + topic + end + place;
 }
 
 /** Returns the range [start, end) of the queue's held messages, which is after its `messagesRange`. */
@@ -99,14 +99,10 @@ export function isHeldKey(key: KeyText): boolean {
   return key.charAt(queuesPrefixBytes) === held;
 }
 
-export function linkKey(
-  { database, topic }: QueueName,
-  orderingKey: string,
-  place: Place,
-): KeyText {
+export function linkKey({ slot, topic }: QueueName, orderingKey: string, place: Place): KeyText {
   const text = textOfBytes(Buffer.from(orderingKey));
   const length = String.fromCharCode(text.length);
-  return queuesPrefix(database) + link + topic + end + length + text + place;
+  return queuesPrefix(slot) + link + topic + end + length + text + place;
 }
 
 /** `key` must be in the queue key space. */
@@ -132,8 +128,8 @@ export function queueNameOf(queue: QueueName | KeyText): string {
   return queue.slice(0, queue.indexOf(end, queuesPrefixBytes) + 1);
 }
 
-function messagesBase({ database, topic }: QueueName): KeyText {
-  const prefix = queuesPrefix(database);
+function messagesBase({ slot, topic }: QueueName): KeyText {
+  const prefix = queuesPrefix(slot);
   return topic === '' ? prefix : prefix + named + topic + end;
 }
 
@@ -144,13 +140,13 @@ export function isMessageKey(key: KeyText): boolean {
 
 /** Throws `CorruptionError` if the key is malformed. */
 export function decodeQueueKey(key: KeyText): Required<MessageKeyParts> {
-  const database = asBuffer(bytesOfText(key.slice(1, queuesPrefixBytes))).readUInt32BE();
+  const slot = asSlot(asBuffer(bytesOfText(key.slice(1, queuesPrefixBytes))).readUInt32BE());
   const place = parseKeyParts(key.slice(queuesPrefixBytes));
   if (place === undefined) throw new CorruptionError('the key of a stored message is malformed');
-  return { database, ...place };
+  return { slot, ...place };
 }
 
-function parseKeyParts(rest: string): Omit<Required<MessageKeyParts>, 'database'> | undefined {
+function parseKeyParts(rest: string): Omit<Required<MessageKeyParts>, 'slot'> | undefined {
   const isHeld = rest.startsWith(held);
   const isNamed = isHeld || rest.startsWith(named);
   const topicEnd = isNamed ? rest.indexOf(end) : 0;
@@ -183,17 +179,17 @@ export function encodeDelivery({ key, attempts }: Delivery): Uint8Array {
 }
 
 /** Returns undefined if `bytes` are malformed. */
-export function decodeDelivery(database: number, bytes: Uint8Array): Delivery | undefined {
+export function decodeDelivery(slot: Slot, bytes: Uint8Array): Delivery | undefined {
   const text = textOfBytes(bytes);
   const rest = text.slice(0, -attemptsBytes);
   if (text.length < placeBytes + attemptsBytes || parseKeyParts(rest) === undefined)
     return undefined;
   const attempts = asBuffer(bytes).readUInt32BE(bytes.length - attemptsBytes);
-  return { key: queuesPrefix(database) + rest, attempts };
+  return { key: queuesPrefix(slot) + rest, attempts };
 }
 
-export function queueSummaryKey({ database, topic }: QueueName): KeyText {
-  return queuesPrefix(database) + summary + topic;
+export function queueSummaryKey({ slot, topic }: QueueName): KeyText {
+  return queuesPrefix(slot) + summary + topic;
 }
 
 /** `key` must be in the queue key space. */
@@ -202,8 +198,8 @@ export function isSummaryKey(key: KeyText): boolean {
 }
 
 /** Followed by the dead letter's number, in 8 bytes. */
-export function deadLettersPrefix({ database, topic }: QueueName): KeyText {
-  return queuesPrefix(database) + deadLetter + topic + end;
+export function deadLettersPrefix({ slot, topic }: QueueName): KeyText {
+  return queuesPrefix(slot) + deadLetter + topic + end;
 }
 
 /** `number` must be a safe integer. */
@@ -217,8 +213,8 @@ export function numberOfDeadLetter(key: KeyText): number {
 }
 
 /** Returns the storage key that reserves a deduplication key. */
-export function reservationKey({ database, topic }: QueueName, key: Uint8Array): KeyText {
-  return queuesPrefix(database) + reservation + topic + end + textOfBytes(key);
+export function reservationKey({ slot, topic }: QueueName, key: Uint8Array): KeyText {
+  return queuesPrefix(slot) + reservation + topic + end + textOfBytes(key);
 }
 
 /** Returns the type and queue of a queue key that can have a timer; otherwise undefined. */
@@ -227,7 +223,7 @@ export function findTimerTarget(
 ): { readonly kind: 'deadLetter' | 'reservation'; readonly queue: QueueName } | undefined {
   const first = key.charAt(queuesPrefixBytes);
   if (first !== deadLetter && first !== reservation) return undefined;
-  const database = asBuffer(bytesOfText(key.slice(1, queuesPrefixBytes))).readUInt32BE();
+  const slot = asSlot(asBuffer(bytesOfText(key.slice(1, queuesPrefixBytes))).readUInt32BE());
   const topic = key.slice(queuesPrefixBytes + 1, key.indexOf(end, queuesPrefixBytes + 1));
-  return { kind: first === reservation ? 'reservation' : 'deadLetter', queue: { database, topic } };
+  return { kind: first === reservation ? 'reservation' : 'deadLetter', queue: { slot, topic } };
 }

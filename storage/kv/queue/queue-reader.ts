@@ -1,6 +1,13 @@
 /** Paged reads of queues from a view. */
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { asBuffer, bytesOfText, queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
+import {
+  asBuffer,
+  bytesOfText,
+  lastSlot,
+  queuesPrefix,
+  queuesPrefixBytes,
+} from '../model/keyspace.ts';
 import type { QueueName } from './queue-keys.ts';
 import {
   deadLetterKey,
@@ -68,18 +75,18 @@ export async function readAllMessages(
 export async function readSummaries(
   view: ReadView,
   {
-    database,
+    slot,
     after,
     only,
   }: {
-    readonly database: number;
+    readonly slot: Slot;
     readonly after?: string | undefined;
     readonly only?: string | undefined;
   },
   page: Page,
 ): Promise<PageOf<{ readonly topic: string; readonly summary: QueueSummary }>> {
-  const first = queueSummaryKey({ database, topic: only ?? '' });
-  const start = after === undefined ? first : `${queueSummaryKey({ database, topic: after })}\0`;
+  const first = queueSummaryKey({ slot, topic: only ?? '' });
+  const start = after === undefined ? first : `${queueSummaryKey({ slot, topic: after })}\0`;
   const range =
     only === undefined ? { start, end: `${first}\u007F` } : { start: first, end: `${first}\0` };
   const found = await read(view, range, page);
@@ -90,14 +97,13 @@ export async function readSummaries(
   return { ...found, items };
 }
 
-/** Returns the lowest number, from `first` on, of a database that has queue records. It may have been dropped. */
-export async function findDatabaseWithQueues(
-  view: ReadView,
-  first: number,
-): Promise<number | undefined> {
-  const range = { start: queuesPrefix(first), end: queuesPrefix(0xffff_ffff) };
+/** Returns the lowest slot, from `first` on, that has queue records. Its database may have been dropped. */
+export async function findSlotWithQueues(view: ReadView, first: Slot): Promise<Slot | undefined> {
+  const range = { start: queuesPrefix(first), end: queuesPrefix(lastSlot) };
   const [found] = (await read(view, range, { countMax: 1, bytesMax: 1 })).items;
-  return found && asBuffer(bytesOfText(found.key.slice(1, queuesPrefixBytes))).readUInt32BE();
+  return (
+    found && asSlot(asBuffer(bytesOfText(found.key.slice(1, queuesPrefixBytes))).readUInt32BE())
+  );
 }
 
 /** Reads a queue's dead letters with numbers above `after`, in order. */

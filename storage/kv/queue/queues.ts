@@ -1,4 +1,5 @@
 /** Applies the queue commands other than atomic operations. */
+import type { Slot } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import type { Command } from '../model/command.ts';
 import type { Effects, FindRecord } from '../effects.ts';
@@ -27,8 +28,8 @@ export type AnyQueueCommand = Extract<
 export type QueuesState = {
   readonly clusterVersion: number;
   readonly find: FindRecord;
-  /** Returns true if the database accepts writes. */
-  readonly isLive: (database: number) => boolean;
+  /** Undefined if the database accepts no writes, or the command names none. */
+  readonly slot: Slot | undefined;
   readonly pointers?: PointerDraft | undefined;
   readonly space?: DeadLetterSpace | undefined;
 };
@@ -37,7 +38,7 @@ export type QueuesState = {
 export function executeQueueCommand(
   command: AnyQueueCommand,
   at: ApplyPosition,
-  { clusterVersion, find, isLive, pointers, space }: QueuesState,
+  { clusterVersion, find, slot, pointers, space }: QueuesState,
 ): Effects {
   const commit = new QueueCommit(
     {
@@ -49,15 +50,13 @@ export function executeQueueCommand(
     new Map(),
     pointers,
   );
-  const isWritable = 'database' in command ? isLive(command.database) : true;
   /** Settles the deliveries and returns the positions of those that failed. */
   const failures = (
     deliveries: readonly Uint8Array[],
     settle: (delivery: Delivery, position: number) => boolean,
   ): readonly number[] =>
     deliveries.flatMap((bytes, position) => {
-      const delivery =
-        isWritable && 'database' in command ? decodeDelivery(command.database, bytes) : undefined;
+      const delivery = slot === undefined ? undefined : decodeDelivery(slot, bytes);
       return delivery !== undefined && settle(delivery, position) ? [] : [position];
     });
   switch (command.kind) {
@@ -85,11 +84,13 @@ export function executeQueueCommand(
       return { result, writes: commit.writes };
     }
     case 'changeDeadLetters': {
-      const numbers = isWritable ? command.numbers : [];
+      if (slot === undefined)
+        return { result: { kind: 'deadLettersChanged', count: 0 }, writes: commit.writes };
+      const queue = { slot, topic: command.topic };
       const keepsTickKeys = clusterVersion >= featureVersions.exclusiveTickRetries;
       const count = command.isRetry
-        ? commit.retryDeadLetters(command, numbers, keepsTickKeys)
-        : commit.purgeDeadLetters(command, numbers);
+        ? commit.retryDeadLetters(queue, command.numbers, keepsTickKeys)
+        : commit.purgeDeadLetters(queue, command.numbers);
       return { result: { kind: 'deadLettersChanged', count }, writes: commit.writes };
     }
     case 'endQueueTimers': {

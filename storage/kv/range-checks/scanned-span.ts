@@ -1,4 +1,5 @@
 /** Where a list of a range of encoded keys finds its entries: in the range itself, or through an index. */
+import type { Slot } from '../../../base/brand.ts';
 import type { Executor } from '../executor.ts';
 import { resolveSpan, type ScannedSpan } from '../indexes/index-reads.ts';
 import type { CheckedRange } from '../model/command.ts';
@@ -7,7 +8,7 @@ import { intersection } from '../ranges/tombstone.ts';
 import { pointersOf, type PossibleWrite } from './possible-writes.ts';
 
 export function scannedSpanOf(
-  slot: number,
+  slot: Slot,
   range: Pick<CheckedRange, 'start' | 'end'>,
   { indexes }: Pick<Executor, 'indexes'>,
 ): ScannedSpan {

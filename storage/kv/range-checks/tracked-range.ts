@@ -1,4 +1,5 @@
 /** One range of a commit on the leader, from the start of its scan until its verdict. */
+import type { Slot } from '../../../base/brand.ts';
 import { indexOfSpan } from '../indexes/index-reads.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf } from '../indexes/pointers.ts';
@@ -21,7 +22,7 @@ const deferredMax = 4096;
 type State = Pick<Executor, 'catalog' | 'indexes' | 'find' | 'findVisible'>;
 
 export class TrackedRange {
-  readonly slot: number;
+  readonly slot: Slot;
   readonly index: StoredIndex | undefined;
   readonly #database: number;
   readonly #range: CheckedRange;

@@ -2,13 +2,13 @@
  * Compares the ranges that await a verdict with the log after their scan (A-3): exactly for the entries that are applied,
  * and conservatively for the others. It is local to the leader, and changes no state.
  */
-import type { LogIndex } from '../../../base/brand.ts';
+import type { LogIndex, Slot } from '../../../base/brand.ts';
 import type { Slots } from '../catalog/slots.ts';
 import type { Executor } from '../executor.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf } from '../indexes/pointers.ts';
 import type { AtomicCommand, CheckedRange, Command } from '../model/command.ts';
-import { isUserDataKey, userDataPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
+import { isUserDataKey, slotAt, touchedPrefix, type KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
 import type { Span } from '../read/range-scan.ts';
 import { Contender } from './contender.ts';
@@ -22,7 +22,7 @@ export class TrackedRanges {
   readonly #state: Executor;
   readonly #applied: () => LogIndex;
   /** No set is empty. The caller bounds their total size. */
-  readonly #bySlot = new Map<number, Set<TrackedRange>>();
+  readonly #bySlot = new Map<Slot, Set<TrackedRange>>();
   #decoded = new WeakMap<Uint8Array, PossibleWrites>();
   #decodedFor: Slots | undefined;
 
@@ -58,8 +58,8 @@ export class TrackedRanges {
     // These two remove only what log time or a tombstone already hides.
     if (this.#bySlot.size === 0 || kind === 'expireEntries' || kind === 'reclaimRanges') return;
     for (const span of deleted ?? [])
-      for (const range of this.#bySlot.get(wordAt(span.start, 1)) ?? []) range.onRangeDeleted(span);
-    for (const slot of new Set(keys.filter(isUserDataKey).map((key) => wordAt(key, 1)))) {
+      for (const range of this.#bySlot.get(slotAt(span.start, 1)) ?? []) range.onRangeDeleted(span);
+    for (const slot of new Set(keys.filter(isUserDataKey).map((key) => slotAt(key, 1)))) {
       const ranges = this.#bySlot.get(slot);
       if (ranges === undefined) continue;
       const indexes = new Set<StoredIndex>();
@@ -78,7 +78,7 @@ export class TrackedRanges {
     database: number,
     ranges: readonly TrackedRange[],
   ): boolean {
-    const prefix = userDataPrefix(database);
+    const prefix = touchedPrefix(database);
     let work = 0;
     return commands.some((command) => {
       const possible = this.#decode(command);

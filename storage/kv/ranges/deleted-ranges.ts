@@ -4,6 +4,7 @@
  *
  * The tombstones are replicated state, mirrored in memory. Each method returns the writes that store its change.
  */
+import type { Slot } from '../../../base/brand.ts';
 import { isWithinShare } from '../../../base/fair-share.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
@@ -53,21 +54,21 @@ export class DeletedRanges {
     return this.#tombstones;
   }
 
-  countOf(slot: number): number {
+  countOf(slot: Slot): number {
     const from = (first: number): number =>
       partitionPoint(this.#tombstones, ({ start }) => wordAt(start, 1) >= first);
     return from(slot + 1) - from(slot);
   }
 
   /** The slot's clients should wait with further deletions. The other half of its share is for those already proposed. */
-  isBehind(slot: number | undefined, isUser = false): boolean {
+  isBehind(slot: Slot | undefined, isUser = false): boolean {
     if (slot === undefined) return this.#tombstones.length >= tombstonesMax / 2;
     // Users wait from a quarter on, which leaves room for the backend (U-4).
     return !this.canAdd(this.countOf(slot) * (isUser ? 1.5 : 0.5) + 1, slot);
   }
 
   /** A new tombstone may split an older one, so each range needs two places. With `slot`, the limit is shared fairly. */
-  canAdd(count: number, slot?: number): boolean {
+  canAdd(count: number, slot?: Slot): boolean {
     const total = this.#tombstones.length + 2 * count;
     if (slot === undefined) return total <= tombstonesMax;
     return isWithinShare(tombstonesMax, this.countOf(slot) + 2 * count, total);

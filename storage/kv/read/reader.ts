@@ -3,13 +3,19 @@
  * merges that moment's memtables, up to its index, with an engine snapshot.
  */
 import { formatVersionstamp, versionstampAt, type IndexStatus } from '../../../api/model/index.ts';
-import { type LogIndex, type WallMs, asLogIndex } from '../../../base/brand.ts';
+import {
+  asLogIndex,
+  type DatabaseNumber,
+  type LogIndex,
+  type Slot,
+  type WallMs,
+} from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ViewEndedError } from '../../errors.ts';
 import { cutBytesOf, type EngineIterator, type EngineRange } from '../../engine/engine.ts';
 import type { CheckedEngine } from '../checked-engine.ts';
 import type { EngineEpoch } from './engine-epoch.ts';
-import { type KeyText, wordAt } from '../model/keyspace.ts';
+import { slotAt, type KeyText } from '../model/keyspace.ts';
 import {
   changeLogPrefix,
   expiryEnd,
@@ -18,7 +24,7 @@ import {
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
-import type { Slots } from '../catalog/slots.ts';
+import { firstSlotOf, type Slots } from '../catalog/slots.ts';
 import {
   findEntry,
   indexOfSpan,
@@ -53,7 +59,7 @@ type ScanDetail = Pick<EngineRange, 'headsOnly' | 'omitsValue'>;
 
 /** A range of encoded keys in one database. */
 export type KeyRange = Detail & {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Inclusive. */
   readonly start: Uint8Array;
   /** Exclusive. The range is empty unless `end` is above `start`. */
@@ -71,13 +77,11 @@ export type KeyRange = Detail & {
 export type EncodedRange = KeyRange & { readonly encoding: ListEncoding };
 
 /** Converts a range to storage keys. */
-export function spanOf({
-  database,
-  start,
-  end,
-  reverse,
-}: KeyRange): Span & { readonly reverse: boolean } {
-  const prefix = userDataPrefix(database);
+export function spanOf(
+  { start, end, reverse }: KeyRange,
+  slot: Slot,
+): Span & { readonly reverse: boolean } {
+  const prefix = userDataPrefix(slot);
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end), reverse };
 }
 
@@ -92,10 +96,10 @@ export interface ReadView {
   /** Every scan must be closed before its view. A range under an index's name may throw `IndexNotReadyError`. */
   scan(range: KeyRange): RangeScan;
   /** Returns the key's entry. A key under an index's name may reject with `IndexNotReadyError`. */
-  get(database: number, key: Uint8Array): Promise<StoredEntry | undefined>;
+  get(database: DatabaseNumber, key: Uint8Array): Promise<StoredEntry | undefined>;
   /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
   scanStored(span: Span & Detail): RangeScan;
-  indexesOf(database: number): readonly IndexStatus[];
+  indexesOf(database: DatabaseNumber): readonly IndexStatus[];
   /** Compares one page of an index with its entries. */
   verifyIndex(request: VerifyRequest): Promise<VerifiedPage>;
   /** Safe to call twice. */
@@ -206,7 +210,7 @@ class OpenView implements StateView {
   }
 
   scan(range: KeyRange): RangeScan {
-    const span = spanOf(this.#source?.slots?.resolve(range) ?? range);
+    const span = spanOf(range, this.#slotOf(range.database));
     const index = indexOfSpan(this.#source?.indexes ?? noIndexes, span);
     const open = (detail: ScanDetail): RangeScan =>
       index === undefined
@@ -220,24 +224,28 @@ class OpenView implements StateView {
     return cacheWriter === undefined ? scan : cachingScan(scan, span, cacheWriter);
   }
 
-  async get(database: number, key: Uint8Array): Promise<StoredEntry | undefined> {
-    const { slots, indexes = noIndexes } = this.#requireSource();
-    const dataKey = userDataPrefix(slots?.of(database) ?? database) + textOfBytes(key);
+  async get(database: DatabaseNumber, key: Uint8Array): Promise<StoredEntry | undefined> {
+    const { indexes = noIndexes } = this.#requireSource();
+    const dataKey = userDataPrefix(this.#slotOf(database)) + textOfBytes(key);
     return await findEntry(indexes, dataKey, this.#recordsFor({}));
+  }
+
+  #slotOf(database: DatabaseNumber): Slot {
+    return this.#source?.slots?.of(database) ?? firstSlotOf(database);
   }
 
   scanStored({ start, end, headsOnly }: Span & Detail): RangeScan {
     return this.#openScan({ ...wholeKeys, start, end, headsOnly });
   }
 
-  indexesOf(database: number): readonly IndexStatus[] {
-    const { slots, indexes = noIndexes } = this.#requireSource();
-    return indexes.of(slots?.of(database) ?? database);
+  indexesOf(database: DatabaseNumber): readonly IndexStatus[] {
+    const { indexes = noIndexes } = this.#requireSource();
+    return indexes.of(this.#slotOf(database));
   }
 
   async verifyIndex(request: VerifyRequest): Promise<VerifiedPage> {
-    const { slots, indexes = noIndexes } = this.#requireSource();
-    return await verifyPage(indexes, slots?.resolve(request) ?? request, this.#recordsFor({}));
+    const { indexes = noIndexes } = this.#requireSource();
+    return await verifyPage(indexes, this.#slotOf(request.database), request, this.#recordsFor({}));
   }
 
   scanAll(after: KeyText): RangeScan {
@@ -332,7 +340,7 @@ class OpenView implements StateView {
   #ifUnchanged(key: KeyText, record: RecordText | undefined): Version | undefined {
     const { epoch, slots } = this.#requireOpenSource();
     if (epoch.isCurrent) return { record };
-    const offset = slots?.offsetOf(slots.ownerOf(wordAt(key, 1))) ?? 0;
+    const offset = slots?.offsetOf(slots.ownerOf(slotAt(key, 1))) ?? 0;
     const newest = formatVersionstamp(versionstampAt(asLogIndex(this.appliedIndex + offset)));
     const isUnchanged =
       record !== undefined && isUserDataKey(key) && recordVersionstamp(record) <= newest;

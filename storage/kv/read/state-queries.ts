@@ -1,6 +1,6 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
 import { featureVersions } from '../../../api/model/index.ts';
-import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Entry, Fence, SnapshotMeta } from '../../../raft/index.ts';
 import { laterOf, type AppliedState } from '../applied-state.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
@@ -90,7 +90,8 @@ export abstract class StateQueries {
     const pointers = executor.draftPointers(now);
     if (command.isPartial === true) return false;
     const full = executor.findSizeRefusal(command.database);
-    return findRefusals(executor.catalog.slots.resolve(command), now, pointers, full).length > 0;
+    const slot = executor.catalog.slots.of(command.database);
+    return findRefusals(command, slot, now, pointers, full).length > 0;
   }
 
   /** Returns the state hash at `index` (H-1), if it is among the last 1024 entries applied since the start. */
@@ -123,7 +124,7 @@ export abstract class StateQueries {
     return this.state.executor.sessions.count;
   }
 
-  sessionsOf(database: number): ReadonlySet<number> {
+  sessionsOf(database: DatabaseNumber): ReadonlySet<number> {
     return this.state.executor.sessions.idsOf(database);
   }
 
@@ -138,7 +139,7 @@ export abstract class StateQueries {
   }
 
   /** If true, the database's further range deletions should wait. */
-  mustAwaitReclaim(database: number, isUser = false): boolean {
+  mustAwaitReclaim(database: DatabaseNumber, isUser = false): boolean {
     const isShared = this.state.clusterVersion >= featureVersions.usage;
     const slot = isShared ? this.catalog.slots.of(database) : undefined;
     return this.state.executor.deletedRanges.isBehind(slot, isUser);
@@ -191,7 +192,7 @@ export abstract class StateQueries {
   }
 
   /** With `request`, the key must have been used for that request. */
-  hasIdempotencyKey(database: number, key: Uint8Array, request?: AtomicCommand): boolean {
+  hasIdempotencyKey(database: DatabaseNumber, key: Uint8Array, request?: AtomicCommand): boolean {
     const { catalog, find } = this.state.executor;
     const results = catalog.slots.results.of(database);
     if (request === undefined) return find(idempotencyKey(results.space, key)) !== undefined;
@@ -229,12 +230,12 @@ export abstract class StateQueries {
   }
 
   /** Returns the key's entry unless it has expired. Calls in one turn see the same state. Throws `IndexNotReadyError`. */
-  get(database: number, key: Uint8Array): StoredEntry | undefined {
+  get(database: DatabaseNumber, key: Uint8Array): StoredEntry | undefined {
     return this.state.get(database, key);
   }
 
   /** Returns the index that a get of `key` reads, if any. */
-  indexOfKey(database: number, key: Uint8Array): StoredIndex | undefined {
+  indexOfKey(database: DatabaseNumber, key: Uint8Array): StoredIndex | undefined {
     const { set } = this.state.executor.indexes;
     return set.isEmpty ? undefined : set.findByKey(this.#dataKeyOf(database, key));
   }
@@ -244,14 +245,14 @@ export abstract class StateQueries {
     const { set } = this.state.executor.indexes;
     return set.isEmpty
       ? undefined
-      : indexOfSpan(set, storageRange(this.catalog.slots.resolve(range)));
+      : indexOfSpan(set, storageRange(range, this.catalog.slots.of(range.database)));
   }
 
   /**
    * Returns the storage keys on which the index keys among `keys` depend now: their pointers, and the entries that those
    * name, live or not.
    */
-  linksOf(database: number, keys: readonly Uint8Array[]): readonly KeyText[] {
+  linksOf(database: DatabaseNumber, keys: readonly Uint8Array[]): readonly KeyText[] {
     if (this.state.executor.indexes.set.isEmpty) return [];
     return keys.flatMap((key) => {
       const index = this.indexOfKey(database, key);
@@ -262,7 +263,7 @@ export abstract class StateQueries {
     });
   }
 
-  #dataKeyOf(database: number, key: Uint8Array): KeyText {
+  #dataKeyOf(database: DatabaseNumber, key: Uint8Array): KeyText {
     return userDataPrefix(this.catalog.slots.of(database)) + textOfBytes(key);
   }
 
@@ -281,7 +282,7 @@ export abstract class StateQueries {
   }
 
   /** Returns the uploaded blob under a key; undefined if it holds nothing or anything else. Sees the same state as `get`. */
-  findBlob(database: number, key: Uint8Array): StoredBlob | undefined {
+  findBlob(database: DatabaseNumber, key: Uint8Array): StoredBlob | undefined {
     const entry = this.get(database, key);
     const id =
       entry && findOwnedBlob(this.#dataKeyOf(database, entry.primaryKey ?? key), this.state.find);
@@ -294,7 +295,7 @@ export abstract class StateQueries {
   }
 
   /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */
-  readBlobChunk(database: number, id: number, chunk: number): Uint8Array | undefined {
+  readBlobChunk(database: DatabaseNumber, id: number, chunk: number): Uint8Array | undefined {
     const blob = findBlobIn(this.catalog.slots.of(database), id, this.state.find);
     if (blob === undefined || blob.state === 'uploading' || chunk >= blob.chunkEnd)
       return undefined;

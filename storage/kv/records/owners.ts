@@ -12,12 +12,12 @@ import { kindOf, type ByKind, type RecordKind } from './kinds.ts';
 type BelongsTo = (address: DatabaseAddress, key: KeyText, find: FindRecord) => boolean;
 
 const hasBlob: BelongsTo = ({ slot }, key, find) =>
-  findBlobRecord(idOfBlobKey(key), find)?.database === slot;
+  findBlobRecord(idOfBlobKey(key), find)?.slot === slot;
 
 const byContent: ByKind<'owner', 'content', BelongsTo> = {
   blob: hasBlob,
   blobChunk: hasBlob,
-  blobTimer: ({ slot }, key, find) => findBlobRecord(idOfTimerKey(key), find)?.database === slot,
+  blobTimer: ({ slot }, key, find) => findBlobRecord(idOfTimerKey(key), find)?.slot === slot,
   expiry: (address, key, find) => belongsTo(address, decodeExpiryKey(key).dataKey, find),
   queueTimer: (address, key, find) => belongsTo(address, decodeTimerKey(key).key, find),
   session({ database }, key, find) {

@@ -2,6 +2,7 @@
  * Decides whether a database with a limit on size may store the result of another idempotency key (X-10). Changing a rule
  * changes the log format (N-6).
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { Refusal } from '../../../api/model/index.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import { commitStoresMore } from '../commands/mutations.ts';
@@ -55,7 +56,7 @@ export function findKeyRefusal(
 }
 
 /** The last bound, which sets without keys and deletes with keys can reach. The database then counts as full. */
-export function findResultsOverflow(database: number, state: State): Refusal | undefined {
+export function findResultsOverflow(database: DatabaseNumber, state: State): Refusal | undefined {
   const { usage, hasResultSpaces } = state;
   // The keys from before the limit or the upgrade never stop a write without a key.
   const added = usage.trackedSizeOf(database)?.results?.added;
@@ -65,12 +66,16 @@ export function findResultsOverflow(database: number, state: State): Refusal | u
     : findCommonRefusal(database, 1, state);
 }
 
-function sharesOf(database: number, { catalog, find }: State): Shares {
+function sharesOf(database: DatabaseNumber, { catalog, find }: State): Shares {
   return new Shares(catalog.slots.results.of(database).space, find);
 }
 
 /** In cluster version 4, all callers have one allowance. */
-function findCommonRefusal(database: number, times: number, { usage }: State): Refusal | undefined {
+function findCommonRefusal(
+  database: DatabaseNumber,
+  times: number,
+  { usage }: State,
+): Refusal | undefined {
   const bytes = resultBytesOf(usage.trackedSizeOf(database));
   const allowed = usage.allowanceOf(database);
   if (bytes < times * allowed) return undefined;

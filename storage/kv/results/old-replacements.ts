@@ -1,4 +1,6 @@
 /** Before cluster version 5, a replacement left the results of the old data in place. This finds such results. */
+import { firstSlotOf } from '../catalog/slots.ts';
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import { acquiredIn } from '../groups/ownership.ts';
@@ -7,7 +9,7 @@ import { plainSpace, type ResultSpace, type SpaceChanges } from './spaces.ts';
 type Reads = Pick<CatalogReads, 'slots' | 'directory'>;
 
 /** Returns the index in the versionstamp of the database's last replacement; 0 if a move has hidden that index. */
-export function knownReplacementOf({ slots, directory }: Reads, database: number): number {
+export function knownReplacementOf({ slots, directory }: Reads, database: DatabaseNumber): number {
   const since = slots.replacedAt(database);
   const hasArrived = acquiredIn(directory.ownershipOf(database)) > 0;
   return since > 0 && (!hasArrived || slots.isSwapped(database))
@@ -16,12 +18,16 @@ export function knownReplacementOf({ slots, directory }: Reads, database: number
 }
 
 /** Returns the database's space as cluster version 5 has it, or would have it after a rise. */
-export function resultSpaceOf(catalog: Reads, database: number, version: number): ResultSpace {
+export function resultSpaceOf(
+  catalog: Reads,
+  database: DatabaseNumber,
+  version: number,
+): ResultSpace {
   const { slots } = catalog;
   if (version >= featureVersions.resultSpaces) return slots.results.of(database);
   // A database in another slot was replaced at some time, at the latest just before its arrival.
   const replacedAt =
-    slots.of(database) === database
+    slots.of(database) === firstSlotOf(database)
       ? knownReplacementOf(catalog, database)
       : slots.replacedAt(database) + slots.offsetOf(database);
   return { ...plainSpace(database), replacedAt, doubtfulBefore: replacedAt };

@@ -6,6 +6,7 @@
  * The part in brackets needs cluster version 5. Without that part, the database is the space.
  */
 import { createHash } from 'node:crypto';
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { conflictOf, type AtomicResult } from '../../../api/model/index.ts';
 import { CorruptionError } from '../../errors.ts';
 import {
@@ -22,7 +23,7 @@ import { decodeResponse, encodeResponse, type ResponseText } from '../session/se
 
 export type StoredResult = {
   /** The number that the request named, which its digest covers. */
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Whose share the result takes; see `callerOf`. Empty for a result from before cluster version 5. */
   readonly caller: string;
   /** The data may lack the request's effect, so a repeat is refused. */

@@ -7,6 +7,7 @@
  *
  * A space means something only in one group: a move sends results under the database's number.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
 import { textOfWord, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -42,11 +43,11 @@ export class ResultSpaces {
   #records = new SortedMap<number, ResultSpace>();
   #owners = new SortedMap<number, number>();
 
-  has(database: number): boolean {
+  has(database: DatabaseNumber): boolean {
     return this.#records.has(database);
   }
 
-  of(database: number): ResultSpace {
+  of(database: DatabaseNumber): ResultSpace {
     return this.#records.get(database) ?? plainSpace(this.#owners.has(database) ? none : database);
   }
 
@@ -102,7 +103,7 @@ export function plainSpace(space: number): ResultSpace {
   return { space, isComplete: false, replacedAt: 0, doubtfulBefore: 0, earlier: [] };
 }
 
-export function spaceKey(database: number): KeyText {
+export function spaceKey(database: DatabaseNumber): KeyText {
   return spacesPrefix + textOfWord(database);
 }
 

@@ -8,6 +8,7 @@
  * The name is UTF-8. The three texts are base64url, and the message is as in queued-message.ts. From cluster
  * version 6, the message may have an ordering key.
  */
+import { asSlot, type Slot } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
@@ -26,11 +27,11 @@ export type StoredSchedule = Schedule & { readonly fromMs: number };
 const scheduleType = '\u0010';
 const countType = '\u0011';
 
-export function scheduleKey(slot: number, name: string): KeyText {
+export function scheduleKey(slot: Slot, name: string): KeyText {
   return queuesPrefix(slot) + scheduleType + Buffer.from(name).toString('latin1');
 }
 
-export function scheduleCountKey(slot: number): KeyText {
+export function scheduleCountKey(slot: Slot): KeyText {
   return queuesPrefix(slot) + countType;
 }
 
@@ -58,8 +59,8 @@ export function isScheduleKey(key: KeyText): boolean {
   return key.charAt(queuesPrefixBytes) === scheduleType;
 }
 
-export function slotOfSchedule(key: KeyText): number {
-  return Buffer.from(key, 'latin1').readUInt32BE(1);
+export function slotOfSchedule(key: KeyText): Slot {
+  return asSlot(Buffer.from(key, 'latin1').readUInt32BE(1));
 }
 
 export function encodeSchedule(schedule: Schedule, fromMs: number): RecordText {
@@ -106,7 +107,7 @@ export function versionOfSchedule({ cron, orderingKey }: Schedule): number {
 /** Reads all schedules of a database by name, or only the one with `name`. */
 export async function readSchedules(
   view: ReadView,
-  slot: number,
+  slot: Slot,
   name?: string,
 ): Promise<readonly StoredSchedule[]> {
   const start = scheduleKey(slot, name ?? '');

@@ -5,6 +5,7 @@
  * The refusal is stored like any result. The client sends the commit again under a new name, so a delayed copy of the
  * first request would otherwise apply the commit twice.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { AtomicResult, Predecessor } from '../../../api/model/index.ts';
 import { refused } from '../atomic.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
@@ -33,7 +34,7 @@ export function isInOrder({ after = [], database }: AtomicCommand, state: State)
 
 function findResult(
   name: Predecessor,
-  database: number,
+  database: DatabaseNumber,
   { find, catalog, sessions }: State,
 ): AtomicResult | undefined {
   if (name.idempotencyKey === undefined)

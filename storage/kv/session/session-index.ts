@@ -2,7 +2,7 @@
  * An in-memory index of sessions by last use and expiry, which point lookups cannot provide. It is rebuilt from the
  * records on open. Its contents and order depend only on the log (X-4).
  */
-import type { LogIndex, WallMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { MapFork } from '../prefetch/map-fork.ts';
 
@@ -10,7 +10,7 @@ import { MapFork } from '../prefetch/map-fork.ts';
 export type Use = {
   readonly lastUseIndex: LogIndex;
   readonly expiresAt: number;
-  readonly database?: number;
+  readonly database?: DatabaseNumber;
   /** The bytes of its stored responses. */
   readonly bytes?: number;
 };
@@ -65,16 +65,16 @@ export class SessionIndex {
     this.#uses.delete(id);
   }
 
-  idsOf(database: number): ReadonlySet<number> {
+  idsOf(database: DatabaseNumber): ReadonlySet<number> {
     return this.#byDatabase.get(database) ?? new Set();
   }
 
-  bytesOf(database: number): number {
+  bytesOf(database: DatabaseNumber): number {
     return this.#bytes.get(database) ?? 0;
   }
 
   /** Returns the database's sessions that have responses: the largest first, and in a tie the least recently used. */
-  largestOf(database: number): readonly number[] {
+  largestOf(database: DatabaseNumber): readonly number[] {
     const bytesOf = (id: number): number => this.#uses.get(id)?.bytes ?? 0;
     return [...(this.#byDatabase.get(database) ?? [])]
       .filter((id) => bytesOf(id) > 0)

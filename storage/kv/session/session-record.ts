@@ -19,7 +19,7 @@
  *
  * All responses share the session's record, so LevelDB gets one write per checkpoint and no tombstone per request.
  */
-import type { LogIndex, WallMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, WallMs } from '../../../base/brand.ts';
 import { asLogIndex, asWallMs, isCount } from '../../../base/brand.ts';
 import { assertNever } from '../../../base/invariant.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -49,7 +49,7 @@ export type Session = {
   /** The log time allowed between two requests. */
   readonly ttlMs: number;
   /** The only database that it may write to. */
-  readonly database: number;
+  readonly database: DatabaseNumber;
   /** Log time and index of the last accepted request. */
   readonly lastUse: WallMs;
   readonly lastUseIndex: LogIndex;

@@ -7,7 +7,7 @@
  * sessions, responses or sweeps changes the log format (N-6).
  */
 import { featureVersions } from '../../../api/model/index.ts';
-import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
 import type { AtomicResult, SessionRequest } from '../../../api/model/index.ts';
@@ -56,7 +56,7 @@ type DecodedSession = {
 export class Sessions {
   readonly #find: FindRecord;
   readonly #index: SessionIndex;
-  readonly #replacedAt: (database: number) => number;
+  readonly #replacedAt: (database: DatabaseNumber) => number;
   readonly #countMax: number;
   /** By id. An entry is used only if its text equals the stored record, so the cache cannot affect results. */
   readonly #decoded = new Map<number, DecodedSession>();
@@ -66,7 +66,7 @@ export class Sessions {
     state: {
       readonly find: FindRecord;
       readonly index: SessionIndex;
-      readonly replacedAt?: (database: number) => number;
+      readonly replacedAt?: (database: DatabaseNumber) => number;
     },
     options: { readonly countMax: number } = { countMax: sessionsMax },
   ) {
@@ -85,13 +85,13 @@ export class Sessions {
     return this.#index.size;
   }
 
-  idsOf(database: number): ReadonlySet<number> {
+  idsOf(database: DatabaseNumber): ReadonlySet<number> {
     return this.#index.idsOf(database);
   }
 
   /** The session's id is the entry's log index (X-1), or as in groups/group-ids.ts. */
   open(
-    { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: number },
+    { ttlMs, database = 0 }: { readonly ttlMs: number; readonly database?: DatabaseNumber },
     at: ApplyPosition,
     clusterVersion = 1,
     id: number = at.index,
@@ -126,7 +126,7 @@ export class Sessions {
     database = 0,
   }: {
     readonly session: number;
-    readonly database?: number;
+    readonly database?: DatabaseNumber;
   }): Effects {
     const writes = new Map<KeyText, RecordText | undefined>();
     if (this.#findSession(id, database) !== undefined) this.#remove(id, writes);
@@ -192,14 +192,14 @@ export class Sessions {
   }
 
   /** Returns undefined if the request was not executed, or its response is acknowledged. */
-  findResult(id: number, seq: number, database: number): AtomicResult | undefined {
+  findResult(id: number, seq: number, database: DatabaseNumber): AtomicResult | undefined {
     const { responses = [] } = this.#findSession(id, database) ?? {};
     const stored = responses.findLast((response) => responseSeq(response) === seq);
     return stored === undefined ? undefined : decodeResponse(stored).result;
   }
 
   /** Evicts the database's largest sessions if their responses exceed `bytesMax` (X-10). */
-  evictBeyond(database: number, bytesMax: number): Writes {
+  evictBeyond(database: DatabaseNumber, bytesMax: number): Writes {
     if (this.#index.bytesOf(database) <= bytesMax) return noWrites;
     const writes = new Map<KeyText, RecordText | undefined>();
     for (const id of this.#index.largestOf(database).slice(0, sweptMax)) {
@@ -226,7 +226,7 @@ export class Sessions {
   }
 
   /** Treats a session of another database as absent, so that nothing leaks across databases. */
-  #findSession(id: number, database: number): Session | undefined {
+  #findSession(id: number, database: DatabaseNumber): Session | undefined {
     const decoded = this.#decoded.get(id);
     const key = decoded?.key ?? sessionKey(id);
     const text = this.#find(key);

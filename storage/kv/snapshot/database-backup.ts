@@ -1,7 +1,7 @@
 /** Chooses the records for a backup of one database, so that they make a valid state by themselves. */
 import { chunkKey, findBlobRecord, idOfBlobKey } from '../blobs/blob-record.ts';
 import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog-record.ts';
-import type { Slots } from '../catalog/slots.ts';
+import { firstSlotOf, type Slots } from '../catalog/slots.ts';
 import { slotKey } from '../model/keyspace.ts';
 import { recordExpiresAt } from '../model/record.ts';
 import { spanOfPrefix, type Span } from '../read/range-scan.ts';
@@ -61,7 +61,7 @@ export async function* databaseRecords(
   const blobs = (): Batches =>
     scanWhole(spanOfPrefix(prefixOf('blob')), ([key, record]) => {
       const blob = findBlobRecord(idOfBlobKey(key), () => record);
-      return blob?.database === slot && blob.state === 'owned';
+      return blob?.slot === slot && blob.state === 'owned';
     });
   const newest = Math.max(database, slot, ...spaces.filter((each) => each < firstNewSpace));
   // A count sorts after the records that it counts.
@@ -89,7 +89,12 @@ export async function* databaseRecords(
       async *slot(kind) {
         // The default database exists in every state, and needs another slot if this one has taken its first.
         if (slot === 0 && database > 0)
-          yield [[slotKey(0), encodeAssignment({ slot: database, since: slots.replacedAt(0) })]];
+          yield [
+            [
+              slotKey(0),
+              encodeAssignment({ slot: firstSlotOf(database), since: slots.replacedAt(0) }),
+            ],
+          ];
         yield* own(kind);
       },
       async *resultSpace(kind) {

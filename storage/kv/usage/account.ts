@@ -3,6 +3,7 @@
  *
  *     "mu" database  ->  reads writes messages  bytes readsPerSecond writesPerSecond  [base added blindAt measuredAt since [base added]] [@committedMs]
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { Quota } from '../../../api/model/index.ts';
 import { CorruptionError } from '../../errors.ts';
 import type { RecordText } from '../model/record.ts';
@@ -24,7 +25,7 @@ export type TrackedSize = {
 export type Counts = { reads: number; writes: number; messages: number };
 
 export type Account = Counts & {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   quota: Quota;
   /** Present exactly if `quota.bytes` is not 0. */
   size: TrackedSize | undefined;
@@ -34,7 +35,7 @@ export type Account = Counts & {
 
 export const noQuota: Quota = { bytes: 0, readsPerSecond: 0, writesPerSecond: 0 };
 
-export function newAccount(database: number): Account {
+export function newAccount(database: DatabaseNumber): Account {
   return { database, reads: 0, writes: 0, messages: 0, quota: noQuota, size: undefined };
 }
 
@@ -62,7 +63,7 @@ export function encodeAccount({
 }
 
 /** Throws `CorruptionError` if the record is malformed. */
-export function decodeAccount(database: number, stored: RecordText): Account {
+export function decodeAccount(database: DatabaseNumber, stored: RecordText): Account {
   const [record = '', time] = stored.split(/ @(?=\d+$)/);
   if (
     !/^(?:\d+ ){3}(?:0 \d+ \d+|[1-9]\d* \d+ \d+(?: -?\d+){2}(?: \d+){3}(?: -?\d+ -?\d+)?)$/.test(

@@ -6,7 +6,7 @@
  *
  * The stored sizes hold only if their marker has the index of the checkpoint. A slot without a record is then empty.
  */
-import { asSlot, type Slot } from '../../../base/brand.ts';
+import type { Slot } from '../../../base/brand.ts';
 import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import { fetchesAtOnceMax, type Engine, type EngineWrite } from '../../engine/engine.ts';
 import { CorruptionError, IoError } from '../../errors.ts';
@@ -16,7 +16,7 @@ import type { FindRecord } from '../effects.ts';
 import { writeEndAt, type EncodedWrites } from '../memtable/encoded-writes.ts';
 import { KeyMap } from '../key-map.ts';
 import type { Command } from '../model/command.ts';
-import { isUserDataKey, localPrefix, textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
+import { isUserDataKey, localPrefix, slotAt, textOfWord, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { forEachRecord } from '../read/engine-scan.ts';
 import { kindOf } from '../records/kinds.ts';
@@ -72,7 +72,7 @@ export class KnownSizes {
       const marker = engine.get(sizesKey);
       await forEachRecord(engine, sizesKey, (key, record) => {
         if (key === sizesKey) return;
-        const slot = asSlot(wordAt(key, sizesKey.length));
+        const slot = slotAt(key, sizesKey.length);
         known.#sizes.set(slot, decodeKnownSize(slot, record, index));
       });
       if (marker === String(index)) return known;
@@ -115,7 +115,7 @@ export class KnownSizes {
       if (!isBlob && kind?.owner !== 'slot') continue;
       const slot = isBlob
         ? slotOfRecord(key, cutRecordAt(writes, start)?.record ?? before.find(key))
-        : asSlot(wordAt(key, kind.prefix.length));
+        : slotAt(key, kind.prefix.length);
       if (slot === undefined) continue;
       const { estimate, scanning } = this.#markWritten(slot, index);
       // Only an entry's last write of a key has an effect.

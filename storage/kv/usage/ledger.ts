@@ -10,6 +10,7 @@
  *
  * Stored results have an allowance of their own (X-10): a deletion stores a result too, and must make room for data.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions, resultAllowanceOf } from '../../../api/model/index.ts';
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -49,13 +50,13 @@ const noCounts: Counts = { reads: 0, writes: 0, messages: 0 };
 /** Read-only access as of the last applied entry. */
 export interface UsageReads {
   readonly hasSizeLimits: boolean;
-  countsOf(database: number): Readonly<Counts>;
-  quotaOf(database: number): Quota;
-  committedMsOf(database: number): number | undefined;
+  countsOf(database: DatabaseNumber): Readonly<Counts>;
+  quotaOf(database: DatabaseNumber): Quota;
+  committedMsOf(database: DatabaseNumber): number | undefined;
   /** Returns the account for a move, without its results: the target may not know them, and measures again. */
-  recordOf(database: number): string;
+  recordOf(database: DatabaseNumber): string;
   /** Undefined unless the database has a limit on its size. */
-  trackedSizeOf(database: number): Readonly<TrackedSize> | undefined;
+  trackedSizeOf(database: DatabaseNumber): Readonly<TrackedSize> | undefined;
   /** Returns the next databases whose size the leader must measure. */
   findUnmeasured(): readonly number[];
   /** Returns a database that pays for lookups on an estimate, which a measurement may show to be far too high. */
@@ -107,16 +108,16 @@ export class Ledger implements UsageReads {
     return this.#limited.size > 0;
   }
 
-  countsOf(database: number): Readonly<Counts> {
+  countsOf(database: DatabaseNumber): Readonly<Counts> {
     const { reads, writes, messages } = this.#accounts.get(database) ?? noCounts;
     return { reads, writes, messages };
   }
 
-  quotaOf(database: number): Quota {
+  quotaOf(database: DatabaseNumber): Quota {
     return this.#accounts.get(database)?.quota ?? noQuota;
   }
 
-  trackedSizeOf(database: number): Readonly<TrackedSize> | undefined {
+  trackedSizeOf(database: DatabaseNumber): Readonly<TrackedSize> | undefined {
     return this.#limited.get(database)?.size;
   }
 
@@ -135,7 +136,10 @@ export class Ledger implements UsageReads {
   }
 
   /** Returns why the database may store no more, if so. `isShrinking` says whether deleted data is still counted. */
-  findRefusal(database: number, isShrinking: (database: number) => boolean): Refusal | undefined {
+  findRefusal(
+    database: DatabaseNumber,
+    isShrinking: (database: DatabaseNumber) => boolean,
+  ): Refusal | undefined {
     const account = this.#limited.get(database);
     if (account?.size === undefined) return undefined;
     const { size, quota } = account;
@@ -149,40 +153,40 @@ export class Ledger implements UsageReads {
     return { message, code: 'QUOTA_EXCEEDED' };
   }
 
-  allowanceOf(database: number): number {
+  allowanceOf(database: DatabaseNumber): number {
     return resultAllowanceOf(this.#limited.get(database)?.quota ?? noQuota) ?? Infinity;
   }
 
   /** Returns a lower bound on the bytes until the limit. */
-  freeBytesOf(database: number): number {
+  freeBytesOf(database: DatabaseNumber): number {
     const { quota = noQuota, size } = this.#limited.get(database) ?? {};
     return size === undefined ? Infinity : quota.bytes - size.base - size.added;
   }
 
-  countWrites(database: number, count: number, messages: number): void {
+  countWrites(database: DatabaseNumber, count: number, messages: number): void {
     const account = this.#change(database);
     account.writes += count;
     account.messages += messages;
   }
 
-  committedMsOf(database: number): number | undefined {
+  committedMsOf(database: DatabaseNumber): number | undefined {
     return this.#accounts.get(database)?.committedMs;
   }
 
   /** Dates the data, in case the group must set its copy aside. Call only in an entry that has changed the account. */
-  markCommitted(database: number, now: number, version: number): void {
+  markCommitted(database: DatabaseNumber, now: number, version: number): void {
     if (this.#catalog.directory.identity === undefined || version < featureVersions.lastCommitTimes)
       return;
     const account = this.#accounts.get(database);
     if (account !== undefined) account.committedMs = Math.floor(now);
   }
 
-  countReads(database: number, count: number): void {
+  countReads(database: DatabaseNumber, count: number): void {
     const account = this.#change(database);
     account.reads = Math.min(account.reads + count, Number.MAX_SAFE_INTEGER);
   }
 
-  setQuota(database: number, limits: Partial<Quota>, index: number): void {
+  setQuota(database: DatabaseNumber, limits: Partial<Quota>, index: number): void {
     const account = this.#change(database);
     const { quota } = account;
     account.quota = {
@@ -226,7 +230,7 @@ export class Ledger implements UsageReads {
     }
   }
 
-  recordOf(database: number): string {
+  recordOf(database: DatabaseNumber): string {
     const account = structuredClone(this.#accounts.get(database) ?? newAccount(database));
     delete account.size?.results;
     delete account.committedMs;
@@ -234,14 +238,14 @@ export class Ledger implements UsageReads {
   }
 
   /** Takes the account of a database that arrives with the entry at `index`. Its size holds until it is measured here. */
-  adopt(database: number, record: string, index: number): void {
+  adopt(database: DatabaseNumber, record: string, index: number): void {
     const { size, ...given } = decodeAccount(database, record);
     const account = Object.assign(this.#change(database), given);
     account.size = size && carriedOver(size, index);
     this.setQuota(database, given.quota, index);
   }
 
-  remove(database: number): void {
+  remove(database: DatabaseNumber): void {
     this.#limited.delete(database);
     this.#nearHalf.delete(database);
     this.#review(database);
@@ -324,7 +328,7 @@ export class Ledger implements UsageReads {
   }
 
   /** Notes whether the database awaits a scan, so that the leader's polls need not visit every account. */
-  #review(database: number): void {
+  #review(database: DatabaseNumber): void {
     const { quota = noQuota, size } = this.#limited.get(database) ?? {};
     const isBlind = size !== undefined && size.measuredAt < size.blindAt;
     const share = isBlind ? (size.base + size.added) / quota.bytes : 0;
@@ -336,11 +340,11 @@ export class Ledger implements UsageReads {
     include(this.#overestimated, database, share >= exactFrom && !this.#nearHalf.has(database));
   }
 
-  #isServed(database: number): boolean {
+  #isServed(database: DatabaseNumber): boolean {
     return this.#catalog.isLive(database) && this.#catalog.directory.serves(database);
   }
 
-  #change(database: number): Account {
+  #change(database: DatabaseNumber): Account {
     let account = this.#accounts.get(database);
     if (account === undefined) this.#accounts.set(database, (account = newAccount(database)));
     this.#unstored.add(database);
@@ -350,7 +354,7 @@ export class Ledger implements UsageReads {
   }
 }
 
-function include(databases: Set<number>, database: number, isIncluded: boolean): void {
+function include(databases: Set<number>, database: DatabaseNumber, isIncluded: boolean): void {
   if (isIncluded) databases.add(database);
   else databases.delete(database);
 }

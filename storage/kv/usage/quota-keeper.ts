@@ -1,4 +1,5 @@
 /** The leader's task that measures limited databases for the ledger. Each scan holds one view, so it is exact. */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { RunningTask, Step } from '../../../base/scheduler.ts';
@@ -20,7 +21,7 @@ const unhurriedShare = 0.01;
 const unhurriedGapMs = 1000;
 
 type Measuring = SizeView & {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly scan: SizeScan;
   /** Of the tracked size, as of the view. */
   readonly added: number;

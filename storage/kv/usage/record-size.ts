@@ -2,10 +2,10 @@
  * Says what a record adds to the size of its database. Apply and scans share it, so they agree to the byte. Changing it
  * changes the log format (N-6).
  */
-import { asSlot, type Slot } from '../../../base/brand.ts';
+import type { Slot } from '../../../base/brand.ts';
 import { findBlobRecord } from '../blobs/blob-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { userDataPrefixBytes, wordAt } from '../model/keyspace.ts';
+import { slotAt, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { valueBytesOf } from '../model/record.ts';
 import { kindOf } from '../records/kinds.ts';
@@ -30,9 +30,9 @@ export function cutRecordAt({ bytes, large }: EncodedWrites, start: number): Cut
 export function slotOfRecord(key: KeyText, record: RecordText | undefined): Slot | undefined {
   const kind = kindOf(key);
   if (kind === undefined || kind.size === 'free') return undefined;
-  if (kind.size !== 'blob') return asSlot(wordAt(key, kind.prefix.length));
+  if (kind.size !== 'blob') return slotAt(key, kind.prefix.length);
   const blob = findBlobRecord(0, () => record);
-  return blob && asSlot(blob.database);
+  return blob && blob.slot;
 }
 
 /** The record must have a slot. An entry counts its value, whose stored form may differ between nodes. */

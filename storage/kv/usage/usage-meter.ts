@@ -6,6 +6,7 @@
  * A large database has an estimate instead (known-sizes.ts). It is scanned again only when half of its records have
  * changed their size, so its scans read at most two records for each record that is written.
  */
+import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { MeasuredSize, Usage } from '../../../api/model/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
@@ -61,7 +62,7 @@ export class UsageMeter {
   #nextRoundAt = 0;
   #backgroundPaidAt = 0;
   #refreshPaidAt = 0;
-  #largest: { readonly database: number | undefined; readonly until: number } | undefined;
+  #largest: { readonly database: DatabaseNumber | undefined; readonly until: number } | undefined;
 
   constructor(machine: KvStateMachine, deps: UsageMeterDeps) {
     this.#machine = machine;
@@ -69,7 +70,7 @@ export class UsageMeter {
   }
 
   /** Returns what is known now. The stored results cost two lookups. */
-  usageOf(database: number, { withResults = false } = {}): Usage {
+  usageOf(database: DatabaseNumber, { withResults = false } = {}): Usage {
     if (!this.#deps.isOnDemand) this.#start();
     const { reads, writes, messages } = this.#machine.usage.countsOf(database);
     return {
@@ -81,7 +82,7 @@ export class UsageMeter {
     };
   }
 
-  #sizeOf(database: number): MeasuredSize | undefined {
+  #sizeOf(database: DatabaseNumber): MeasuredSize | undefined {
     if (!this.#machine.catalog.isLive(database)) return undefined;
     const known = this.#knownOf(database);
     const measuredMs = this.#deps.clock.wall();
@@ -95,7 +96,7 @@ export class UsageMeter {
     return { entries, bytes, measuredMs, isEstimate: true };
   }
 
-  #resultsOf(database: number): Pick<Usage, 'resultBytes' | 'userResultBytes'> {
+  #resultsOf(database: DatabaseNumber): Pick<Usage, 'resultBytes' | 'userResultBytes'> {
     const { catalog, usage } = this.#machine;
     const { space } = catalog.slots.results.of(database);
     const shares = new Shares(space, (key) => this.#machine.findStored(key));
@@ -158,16 +159,16 @@ export class UsageMeter {
     return second === undefined ? undefined : first;
   }
 
-  #isLive(database: number): boolean {
+  #isLive(database: DatabaseNumber): boolean {
     const { catalog } = this.#machine;
     return catalog.isLive(database) && catalog.directory.serves(database);
   }
 
-  #knownOf(database: number): KnownSize | undefined {
+  #knownOf(database: DatabaseNumber): KnownSize | undefined {
     return this.#machine.sizes.of(this.#machine.catalog.slots.of(database));
   }
 
-  #isDue(database: number, recordsMax: number): boolean {
+  #isDue(database: DatabaseNumber, recordsMax: number): boolean {
     const known = this.#knownOf(database);
     if (known === undefined || !isStale(known) || !this.#isLive(database)) return false;
     const { records = 0, changes = 0 } = known.estimate ?? {};
@@ -231,7 +232,7 @@ export class UsageMeter {
   }
 
   /** Returns true if the database's scan has ended. */
-  async #advance(database: number): Promise<boolean> {
+  async #advance(database: DatabaseNumber): Promise<boolean> {
     const { sizes, catalog, lastApplied } = this.#machine;
     const slot = catalog.slots.of(database);
     const known = sizes.of(slot);
@@ -264,7 +265,7 @@ export class UsageMeter {
     return true;
   }
 
-  #onMeasured(database: number): void {
+  #onMeasured(database: DatabaseNumber): void {
     this.#round.delete(database);
     const index = this.#isDue(database, refreshRecordsMax)
       ? (this.#knownOf(database)?.measured?.index ?? 0)

@@ -1,5 +1,5 @@
 /** Checks the records of queues and schedules. A check may throw `CorruptionError`. */
-import { queuesPrefixBytes, wordAt, type KeyText } from '../model/keyspace.ts';
+import { firstSlot, queuesPrefixBytes, slotAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {
   deadLetterKey,
@@ -47,11 +47,11 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
     return hasTimes && isMessage(message);
   }
   if (isLinkKey(key)) return Object.values(decodeLink(record)).every((place) => isNeighbor(place));
-  const slot = wordAt(key, 1);
+  const slot = slotAt(key, 1);
   if (key === scheduleCountKey(slot)) return /^\d{1,3}(?: paused)?$/.test(record);
   if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
-  const queue = target?.queue ?? { database: slot, topic: key.slice(queuesPrefixBytes + 1) };
+  const queue = target?.queue ?? { slot, topic: key.slice(queuesPrefixBytes + 1) };
   if (!isTopic(queue.topic)) return false;
   if (target === undefined) {
     const counts = Object.values(decodeQueueSummary(record));
@@ -70,13 +70,13 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
 
 function isNeighbor(place: string): boolean {
   if (place === headPlace) return true;
-  return decodeQueueKey(heldKey({ database: 0, topic: '' }, place)).deadlineMs < numberMax;
+  return decodeQueueKey(heldKey({ slot: firstSlot, topic: '' }, place)).deadlineMs < numberMax;
 }
 
 function isSchedule(key: KeyText, record: RecordText): boolean {
   const schedule = decodeSchedule(key, record);
   return (
-    key === scheduleKey(wordAt(key, 1), schedule.name) &&
+    key === scheduleKey(slotAt(key, 1), schedule.name) &&
     schedule.fromMs < numberMax &&
     isTopic(schedule.topic) &&
     isMessage({ attempts: 0, keysIfUndelivered: [], ...schedule }) &&

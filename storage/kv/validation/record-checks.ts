@@ -19,6 +19,8 @@ import { decodeIndex } from '../indexes/index-record.ts';
 import {
   bytesOfText,
   idOfSessionKey,
+  slotAfter,
+  slotAt,
   userDataPrefix,
   userDataPrefixBytes,
   wordAt,
@@ -165,11 +167,11 @@ function isPointer(key: KeyText, record: RecordText): boolean {
 /** A range that left its slot would delete another database's entries. */
 function isTombstone(key: KeyText, record: RecordText): boolean {
   const { start, end, next, written } = decodeTombstone(key, record);
-  const slot = wordAt(start, 1);
+  const slot = slotAt(start, 1);
   const bounds = [end, ...(written === undefined ? [] : [written.start, written.end])];
   return (
     start <= next &&
     next < end &&
-    bounds.every((each) => userDataPrefix(slot) <= each && each <= userDataPrefix(slot + 1))
+    bounds.every((each) => userDataPrefix(slot) <= each && each <= userDataPrefix(slotAfter(slot)))
   );
 }

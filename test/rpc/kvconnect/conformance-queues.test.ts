@@ -90,7 +90,7 @@ describe('enqueued messages', () => {
     });
     await client.node.run(client.node.machine.checkpoint());
     const messages = [0, 1].map((position) => {
-      const place = { database: 0, deadlineMs: deadline_ms, versionstamp, position };
+      const place = { slot: 0, deadlineMs: deadline_ms, versionstamp, position };
       return decodeQueuedMessage(
         new CheckedEngine(client.node.directory.engine, metaAppliedKey).get(queueKey(place)) ?? '',
       );
@@ -109,7 +109,7 @@ describe('enqueued messages', () => {
     });
     await client.node.run(client.node.machine.checkpoint());
     const versionstamp = versionstampAt(client.node.machine.lastApplied);
-    const place = { database: 0, deadlineMs: deadline_ms, versionstamp, position: 0 };
+    const place = { slot: 0, deadlineMs: deadline_ms, versionstamp, position: 0 };
     expect(
       new CheckedEngine(client.node.directory.engine, metaAppliedKey).get(queueKey(place)),
     ).toBeUndefined();

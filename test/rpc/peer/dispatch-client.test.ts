@@ -22,13 +22,13 @@ const handshake = {
   startedAtMs: 5,
 };
 const requests: readonly DispatchRequest[] = [
-  { kind: 'start', consumer: 1, database: 7, topic: 'a', claimMs: 1000, held: [Uint8Array.of(1)] },
+  { kind: 'start', consumer: 1, slot: 7, topic: 'a', claimMs: 1000, held: [Uint8Array.of(1)] },
   { kind: 'grant', consumer: 1, count: 10 },
-  { kind: 'extend', request: 2, database: 7, deliveries: [Uint8Array.of(2)] },
+  { kind: 'extend', request: 2, slot: 7, deliveries: [Uint8Array.of(2)] },
   {
     kind: 'extend',
     request: 3,
-    database: 7,
+    slot: 7,
     deliveries: [],
     inspection: { topics: ['', 'a'], deliveries: [Uint8Array.of(2)] },
   },

@@ -102,7 +102,7 @@ async function commandsOf(leader: DrivenMachine, given: Step): Promise<readonly 
     case 'reject': {
       const view = leader.machine.openView();
       const page = { countMax: 2, bytesMax: Infinity };
-      const { items } = await readMessages(view, { database: number, topic: '' }, page);
+      const { items } = await readMessages(view, { slot: number, topic: '' }, page);
       view.close();
       const deliveries = items.flatMap((item) =>
         [0, 1].map((attempts) => encodeDelivery({ key: item.key, attempts })),
@@ -110,7 +110,7 @@ async function commandsOf(leader: DrivenMachine, given: Step): Promise<readonly 
       const current = deliveries.filter((_, at) => at % 2 === (given.laterMs === 5 ? 1 : 0));
       return [
         given.laterMs === 20
-          ? { kind: 'rejectMessages', term, database: number, deliveries: current }
+          ? { kind: 'rejectMessages', term, slot: number, deliveries: current }
           : { kind: 'settleMessages', database: number, acknowledge: [], reject: current },
       ];
     }

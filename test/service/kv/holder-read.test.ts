@@ -205,7 +205,7 @@ async function enqueue(keysIfUndelivered: readonly Uint8Array[]) {
   holder.applyUpTo(holder.append({ ...atomic({}), enqueues: [{ ...message, keysIfUndelivered }] }));
   const view = holder.machine.openView();
   const page = { countMax: 1, bytesMax: Infinity };
-  const [stored] = (await readMessages(view, { database: 0, topic: '' }, page)).items;
+  const [stored] = (await readMessages(view, { slot: 0, topic: '' }, page)).items;
   view.close();
   return encodeDelivery({ key: stored?.key ?? '', attempts: 0 });
 }
@@ -222,7 +222,7 @@ describe('entries other than writes (G-7)', () => {
       { kind: 'expireEntries', term, indexKeys: [] },
       { kind: 'reclaimRanges', term, steps: [] },
       { kind: 'endQueueTimers', term, timers: [] },
-      { kind: 'rejectMessages', term, database: 0, deliveries: [delivery] },
+      { kind: 'rejectMessages', term, slot: 0, deliveries: [delivery] },
       { kind: 'settleMessages', database: 0, acknowledge: [delivery], reject: [] },
       { ...newToken, tokenKind: 'full', database: 0, label: '' },
       atomic({ database: 1, mutations: [set('a', 2)] }),

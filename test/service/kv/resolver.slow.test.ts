@@ -162,7 +162,7 @@ describe.each(Object.entries(timings))('a write that is %s', (_, race) => {
     const view = leader.node.machine.openView();
     const { items } = await readMessages(
       view,
-      { database: 0, topic: '' },
+      { slot: 0, topic: '' },
       { countMax: 1, bytesMax: Infinity },
     );
     view.close();

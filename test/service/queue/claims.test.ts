@@ -17,7 +17,7 @@ async function handOut(texts: readonly string[]) {
   });
   if (link === undefined) throw new Error('the node does not lead');
   link.send([
-    { kind: 'start', consumer: 1, database: 0, topic: '', claimMs: leaseMs, held: [] },
+    { kind: 'start', consumer: 1, slot: 0, topic: '', claimMs: leaseMs, held: [] },
     { kind: 'grant', consumer: 1, count: texts.length },
   ]);
   await node.enqueue(texts);
@@ -27,7 +27,7 @@ async function handOut(texts: readonly string[]) {
 test('after the loss of a node, only a message that it never sent is redelivered before its lease ends', async () => {
   const { link, held } = await handOut(['sent']);
   link.send([
-    { kind: 'extend', request: 0, database: 0, deliveries: held },
+    { kind: 'extend', request: 0, slot: 0, deliveries: held },
     { kind: 'grant', consumer: 1, count: 1 },
   ]);
   await node.enqueue(['unsent']);

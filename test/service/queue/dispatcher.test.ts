@@ -189,7 +189,7 @@ test('a turn hands messages to few consumers, however many wait', async () => {
   });
   for (let consumer = 0; consumer < 200; consumer += 1) {
     link?.send([
-      { kind: 'start', consumer, database: 0, topic: '', claimMs: 30_000, held: [] },
+      { kind: 'start', consumer, slot: 0, topic: '', claimMs: 30_000, held: [] },
       { kind: 'grant', consumer, count: 1 },
     ]);
   }

@@ -19,7 +19,7 @@ type Link = {
 };
 
 const options = {
-  database: 0,
+  slot: 0,
   topic: '',
   inFlightMax: 3,
   claimMs: 1000,
@@ -28,7 +28,7 @@ const options = {
   onUpdate: () => undefined,
 };
 const keys = [1, 2, 3].map((position) =>
-  queueKey({ database: 0, deadlineMs: 5, versionstamp: new Uint8Array(10), position }),
+  queueKey({ slot: 0, deadlineMs: 5, versionstamp: new Uint8Array(10), position }),
 );
 const deliveries = keys.map((key) => encodeDelivery({ key, attempts: 0 }));
 
@@ -277,7 +277,7 @@ test.each([
   ['consumers', 10_000, 1],
   ['claims', 100, 1000],
 ])('a database that has all the %s it may leaves room for another', (_, count, inFlightMax) => {
-  const begin = (database: number) => hub.begin({ ...options, database, inFlightMax });
+  const begin = (slot: number) => hub.begin({ ...options, slot, inFlightMax });
   for (let at = 0; at < count; at += 1) begin(0);
   expect(() => begin(0)).toThrow('this database is at its share');
   hub.end(begin(1), false);
@@ -286,7 +286,7 @@ test.each([
 
 test('a database that has all the extensions it may leaves room for another', async () => {
   const deadline = asMonotonicMs(clock.monotonic() + 1000);
-  const extend = async (database: number) => await hub.extend(database, deliveries, deadline);
+  const extend = async (slot: number) => await hub.extend(slot, deliveries, deadline);
   for (let count = 0; count < 10_000; count += 1) void extend(0);
   await expect(extend(0)).rejects.toThrow('this database is at its share');
   const other = extend(1);
@@ -296,7 +296,7 @@ test('a database that has all the extensions it may leaves room for another', as
 
 test("a change of a replaced database wakes the consumers of that database's slot", () => {
   let updates = 0;
-  const consumer = hub.begin({ ...options, database: 7, onUpdate: () => (updates += 1) });
+  const consumer = hub.begin({ ...options, slot: 7, onUpdate: () => (updates += 1) });
   for (const [database, expected] of [
     [7, 0],
     [3, 1],

@@ -58,7 +58,7 @@ test('a frozen queue delivers and rejects nothing, and continues after an abort'
   // The consumer of a node that has not applied the seal.
   const onUpdate = vi.fn<() => void>();
   const options = {
-    database: 0,
+    slot: 0,
     topic: '',
     inFlightMax: 5,
     claimMs: 60_000,

@@ -129,7 +129,7 @@ test.each(['reject', 'give back'])('after a %s, a new leader waits for no lease'
 test('the lease outlasts the node through which the message went', async () => {
   const link = node.dispatcher.open({ onEvent: () => undefined, onEnd: () => undefined });
   link?.send([
-    { kind: 'start', consumer: 1, database: 0, topic: '', claimMs: leaseMs, held: [] },
+    { kind: 'start', consumer: 1, slot: 0, topic: '', claimMs: leaseMs, held: [] },
     { kind: 'grant', consumer: 1, count: 1 },
   ]);
   await node.enqueue(['paid'], order);
@@ -288,7 +288,7 @@ test.each([
 
 test('a lease that follows the seal of a move is not written, so its message is not delivered', async () => {
   await apply(...leave);
-  const options = { database: 0, topic: '', inFlightMax: 1, claimMs: leaseMs, wanted: 1, held: [] };
+  const options = { slot: 0, topic: '', inFlightMax: 1, claimMs: leaseMs, wanted: 1, held: [] };
   const lagging = node.hub.begin({ onUpdate: () => undefined, ...options });
   const propose = delayProposal();
   await node.enqueue(['paid'], order);

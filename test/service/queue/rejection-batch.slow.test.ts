@@ -8,7 +8,7 @@ import { atomicBytesMax, valueBytesMax } from '../../../api/limits.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 import { overBytes } from '../../support/rpc/over-bytes.ts';
 
-const all = { database: 0, start: Buffer.of(0), end: Buffer.of(255) };
+const all = { slot: 0, start: Buffer.of(0), end: Buffer.of(255) };
 const letterKeys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j'];
 
 let node: QueueNode;

@@ -33,7 +33,7 @@ class State {
     this.#index += 1;
     const { result, writes } = executeAtomic(
       atomic({ checks: checks.map(([k, versionstamp]) => ({ key: k, versionstamp })), mutations }),
-      { versionstamp: versionstampAt(asLogIndex(this.#index)), now: asWallMs(this.now) },
+      { slot: 0, versionstamp: versionstampAt(asLogIndex(this.#index)), now: asWallMs(this.now) },
       (text) => this.#records.get(text),
     );
     for (const [text, record] of writes) {
@@ -312,14 +312,14 @@ describe('enqueues', () => {
   const run = (command: Parameters<typeof atomic>[0]) =>
     executeAtomic(
       { ...atomic(command), enqueues: [enqueue, enqueue] },
-      { versionstamp: stamp, now: asWallMs(1000) },
+      { slot: command.database ?? 0, versionstamp: stamp, now: asWallMs(1000) },
       () => undefined,
     );
 
   test('are stored after the mutations, each under its own key', () => {
     const { result, writes } = run({ mutations: [set(bytesValue(1))], database: 7 });
     expect(result.kind).toBe('committed');
-    const place = { database: 7, deadlineMs: 5, versionstamp: stamp };
+    const place = { slot: 7, deadlineMs: 5, versionstamp: stamp };
     const keys = [0, 1].map((position) => queueKey({ ...place, position }));
     expect([...writes.keys()]).toEqual([userDataPrefix(7) + textOfBytes(key), ...keys]);
     const message = decodeQueuedMessage(writes.get(keys[1] ?? '') ?? '');
@@ -337,7 +337,7 @@ describe('enqueues', () => {
 });
 
 describe('returned values', () => {
-  const at = { versionstamp: versionstampAt(asLogIndex(3)), now: asWallMs(1) };
+  const at = { slot: 0, versionstamp: versionstampAt(asLogIndex(3)), now: asWallMs(1) };
   const run = (mutations: readonly Mutation[], stored?: Value): AtomicResult =>
     executeAtomic(
       { kind: 'atomic', database: 0, checks: [], mutations, returnsValues: true },

@@ -34,7 +34,7 @@ test.each([
     applyHistory(machine, LAST + 2);
   });
   await use((machine) => {
-    const range = { database: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
+    const range = { slot: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
     expect(machine.changes.read(range, asLogIndex(LAST - 1))).toEqual({ kind: 'compacted' });
     expect(machine.changes.read(range, asLogIndex(LAST))).toMatchObject({ commits: { length: 2 } });
   });

@@ -139,7 +139,7 @@ export async function fill(driven: DrivenMachine, database: number): Promise<voi
   const ordered = { ...message, orderingKey: 'ada' };
   commit({ enqueues: [ordered, ordered, { ...ordered, topic: '' }, { ...ordered, topic: '' }] });
   const view = driven.machine.openView();
-  const { items } = await readMessages(view, { database, topic: 'mail' }, unlimited);
+  const { items } = await readMessages(view, { slot: database, topic: 'mail' }, unlimited);
   view.close();
   const reject = [encodeDelivery({ key: items[0]?.key ?? '', attempts: 0 })];
   driven.apply({ kind: 'settleMessages', database, acknowledge: [], reject });

@@ -88,7 +88,7 @@ const enqueue = {
   backoffMs: [100, 200],
 };
 
-const queuePlace = { database: 0, deadlineMs: dueAt, versionstamp, position: 1 };
+const queuePlace = { slot: 0, deadlineMs: dueAt, versionstamp, position: 1 };
 
 const createdAt = asWallMs(1_700_000_000_258);
 const database = {

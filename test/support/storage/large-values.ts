@@ -60,7 +60,7 @@ export function readFeed(
   log: ChangeReads,
   since: number = log.oldest,
 ): readonly FedChange[] | undefined {
-  const range = { database: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
+  const range = { slot: 0, start: new Uint8Array(), end: Uint8Array.of(255) };
   const fed: FedChange[] = [];
   for (let after = asLogIndex(since); after < log.newest;) {
     const found = log.read(range, after);

@@ -2,9 +2,10 @@
  * Reference model of indexes. It has no pointers: an index is a function of the visible entries. From the leader's steps
  * it learns only how far a build has come, because a write cannot conflict with an entry that the build has yet to read.
  */
+import { asSlot } from '../../../base/brand.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import type { IndexState } from '../../../api/model/index.ts';
-import { userDataPrefix, type Command } from '../../../storage/index.ts';
+import { firstSlot, userDataPrefix, type Command } from '../../../storage/index.ts';
 import { modelKey, textOf, type ModelValue } from '../oracle/model/model-key.ts';
 import { indexKeysOf, type ModelDefinition } from './index-keys.ts';
 
@@ -104,7 +105,7 @@ export class IndexModel {
       leadingParts,
       where,
     };
-    const build = { unread: new Set(this.#entries.keys), next: userDataPrefix(slot) + own };
+    const build = { unread: new Set(this.#entries.keys), next: userDataPrefix(asSlot(slot)) + own };
     this.all = [
       ...this.all,
       { ...definition, ...build, state: 'building', failedKeys: [], derived: new Map() },
@@ -125,7 +126,7 @@ export class IndexModel {
     if ((index.term ?? term) !== term) this.resumedCount += 1;
     index.term = term;
     for (const stored of keys) {
-      const key = modelKey(index.slot, stored.slice(userDataPrefix(index.slot).length));
+      const key = modelKey(index.slot, stored.slice(userDataPrefix(firstSlot).length));
       const { value } = this.#entries.latest(key);
       if (value === undefined) continue;
       index.unread.delete(key);

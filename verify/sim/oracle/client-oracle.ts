@@ -15,6 +15,7 @@
  * The oracle also checks that no write is lost after its acknowledgement, executed twice, or executed after being
  * reported as not applied, and that a retry in a session gets the original result (I-14, I-20, I-23).
  */
+import { asSlot } from '../../../base/brand.ts';
 import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { Entry } from '../../../raft/index.ts';
 import { decodeCommand, userDataPrefix } from '../../../storage/index.ts';
@@ -533,7 +534,7 @@ function clearedKeys({
   readonly database: number;
   readonly keys: readonly string[];
 }): readonly string[] {
-  const prefix = userDataPrefix(database);
+  const prefix = userDataPrefix(asSlot(database));
   return keys
     .filter((key) => key.startsWith(prefix))
     .map((key) => modelKey(database, key.slice(prefix.length)));

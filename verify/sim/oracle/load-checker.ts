@@ -1,5 +1,5 @@
 /** Applies the steps that load a database to the models, and checks their results. */
-import { decodeChunk, decodeRecord, userDataPrefix } from '../../../storage/index.ts';
+import { decodeChunk, decodeRecord, firstSlot, userDataPrefix } from '../../../storage/index.ts';
 import type { LoadCommand } from '../../../api/model/index.ts';
 import type { Findings } from '../world/findings.ts';
 import type { CatalogModel } from './model/catalog-model.ts';
@@ -27,7 +27,7 @@ export function checkLoadStep(
   if (typeof chunk === 'string' || chunk.kind !== 'records') return;
   for (const [stored, record] of chunk.records) {
     const { value, expiresAt } = decodeRecord(record);
-    const key = modelKey(into.database, stored.slice(userDataPrefix(0).length));
+    const key = modelKey(into.database, stored.slice(userDataPrefix(firstSlot).length));
     deps.model.load(at.index, key, { value: modelValue(value), expiresAt, loadedAt: into.beganAt });
   }
 }

@@ -3,7 +3,7 @@
  * due and valid in that node's state. Everything acknowledged to a producer or consumer is in the log. An ordered
  * delivery reaches one consumer, and no leader ends it while that consumer's lease runs (A-17).
  */
-import { decodeDelivery, decodeQueueKey } from '../../../storage/index.ts';
+import { decodeDelivery, decodeQueueKey, firstSlot } from '../../../storage/index.ts';
 import type { Applied, AtomicCommand, Command, Delivery } from '../../../storage/index.ts';
 import type { Findings } from '../world/findings.ts';
 import { QueueModel } from './model/queue-model.ts';
@@ -169,7 +169,7 @@ function nameOf({ key, attempts }: Delivery): string {
 }
 
 function decodeAll(deliveries: readonly Uint8Array[]): readonly Delivery[] {
-  return deliveries.flatMap((bytes) => decodeDelivery(0, bytes) ?? []);
+  return deliveries.flatMap((bytes) => decodeDelivery(firstSlot, bytes) ?? []);
 }
 
 export function describeSettled({

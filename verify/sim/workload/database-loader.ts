@@ -6,6 +6,7 @@ import { encodeKey, type LoadCommand } from '../../../api/model/index.ts';
 import {
   encodeRecord,
   encodeRecords,
+  firstSlot,
   textOfBytes,
   userDataPrefix,
 } from '../../../storage/index.ts';
@@ -52,7 +53,8 @@ export async function loadDatabase(
 function drawRecords({ random, now }: LoaderDeps): LoadCommand['action'] {
   const names = ['c', 'own', 'r', 'x'].filter(() => chance(random, 0.7));
   const records = names.map((name) => {
-    const key = userDataPrefix(0) + textOfBytes(encodeKey([name, `${pick(random, [0, 1, 2])}`]));
+    const key =
+      userDataPrefix(firstSlot) + textOfBytes(encodeKey([name, `${pick(random, [0, 1, 2])}`]));
     const bytes = Buffer.alloc(8);
     bytes.writeUInt32LE(Math.floor(random.next() * 1e6));
     const deadline = Math.floor(now() + between(random, 0, expireInMsMax));

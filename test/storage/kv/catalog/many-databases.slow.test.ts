@@ -56,7 +56,7 @@ async function costsAmong(count: number) {
   for (let database = 1; database <= count; database += 1) {
     waiters.join(database, 0);
     watchedKeys.watch(database, [key('a')], () => undefined);
-    watchedRanges.watch({ ...rangeOf('a'), database }, () => undefined);
+    watchedRanges.watch({ ...rangeOf('a'), slot: database }, () => undefined);
   }
   const costOf = (work: () => unknown) =>
     countVisits(() => {

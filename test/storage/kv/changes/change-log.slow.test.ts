@@ -38,7 +38,7 @@ function read(changes: ChangeReads, range: Range, since: number) {
     start: Buffer.from(range.start, 'latin1'),
     end: Buffer.from(range.end, 'latin1'),
   };
-  return changes.read({ database: 0, ...bytes }, asLogIndex(since));
+  return changes.read({ slot: 0, ...bytes }, asLogIndex(since));
 }
 
 /** Reads all changes after `since`. Returns undefined if that position was trimmed. */

@@ -4,7 +4,7 @@ import { RangeCommits } from '../../../../storage/kv/changes/change-range.ts';
 
 test('only the changes within the range are returned, in key order', () => {
   const found = new RangeCommits({
-    database: 1,
+    slot: 1,
     start: Buffer.from('b'),
     end: Buffer.from('d'),
   });

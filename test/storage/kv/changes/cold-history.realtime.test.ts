@@ -19,7 +19,7 @@ test('after its fetch, a read of history with large values does not touch the di
     checkedEntryOf(5, atomic({ mutations: [setOf(['a'], value), setOf(['b'], value)] })),
   ]);
   const [range, after] = [
-    { database: 0, start: Uint8Array.of(), end: Uint8Array.of(255) },
+    { slot: 0, start: Uint8Array.of(), end: Uint8Array.of(255) },
     asLogIndex(4),
   ];
   const expected = machine.changes.read(range, after);

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { WatchedRanges } from '../../../../storage/kv/changes/watched-ranges.ts';
 
-function rangeOf(start: string, end: string, database = 0) {
-  return { database, start: Buffer.from(start), end: Buffer.from(end) };
+function rangeOf(start: string, end: string, slot = 0) {
+  return { slot, start: Buffer.from(start), end: Buffer.from(end) };
 }
 
 const writesOf = (...keys: readonly string[]): readonly string[] =>

@@ -22,7 +22,7 @@ const byTag = { fields: ['tags[]'], unique: false };
 const committed = { kind: 'committed' };
 const violation = { kind: 'rejected', code: 'UNIQUE_VIOLATION' };
 const all = { countMax: Infinity, bytesMax: Infinity };
-const queue = { database: 0, topic: '' };
+const queue = { slot: 0, topic: '' };
 
 const keyOf = (id: number) => encodeKey(['u', id]);
 const textOf = (...parts: KeyPart[]) => textOfBytes(encodeKey(parts));
@@ -235,7 +235,7 @@ test('only the offending separate commits fail, also in a retry and in the chang
     [textOf('a'), textOf('u', 0)],
     [textOf('b'), textOf('u', 3)],
   ]);
-  const range = { database: 0, start: new Uint8Array(), end: Uint8Array.of(0xff) };
+  const range = { slot: 0, start: new Uint8Array(), end: Uint8Array.of(0xff) };
   expect(driven.machine.changes.read(range, asLogIndex(0))).toMatchObject({
     commits: [{ order: 1 }, { order: 4 }],
   });

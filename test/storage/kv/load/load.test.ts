@@ -56,12 +56,12 @@ async function openSource() {
   return source;
 }
 
-async function queuesOf({ machine }: DrivenMachine, database: number) {
+async function queuesOf({ machine }: DrivenMachine, slot: number) {
   const view = machine.openView();
-  const queue = { database, topic };
+  const queue = { slot, topic };
   const messages = (await readMessages(view, queue, page)).items;
   const letters = (await readDeadLetters(view, { queue, after: 0 }, page)).items;
-  const summaries = (await readSummaries(view, { database }, page)).items;
+  const summaries = (await readSummaries(view, { slot }, page)).items;
   view.close();
   return { messages, letters, summaries };
 }
@@ -197,7 +197,7 @@ test('change feeds see neither the load, nor a deadline that passes during it', 
   await target.cleanUp();
   send(target, last, { kind: 'publish' });
   expect(target.machine.get(1, key('brief'))).toBeUndefined();
-  const range = { database: 1, start: new Uint8Array(), end: Uint8Array.of(255) };
+  const range = { slot: 1, start: new Uint8Array(), end: Uint8Array.of(255) };
   expect(target.machine.changes.read(range, asLogIndex(0))).toMatchObject({ commits: [] });
 });
 

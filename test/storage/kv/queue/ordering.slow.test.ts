@@ -43,10 +43,10 @@ async function open(): Promise<DrivenMachine> {
 }
 
 async function read({ machine }: DrivenMachine, topic = '') {
-  const queue = { database: 0, topic };
+  const queue = { slot: 0, topic };
   const view = machine.openView();
   const { items } = await readAllMessages(view, queue, everything);
-  const [counts] = (await readSummaries(view, { database: 0, only: topic }, everything)).items;
+  const [counts] = (await readSummaries(view, { slot: 0, only: topic }, everything)).items;
   const letters = (await readDeadLetters(view, { queue, after: 0 }, everything)).items;
   view.close();
   const messages = items.map(({ key, record }) => {
@@ -67,7 +67,7 @@ class Records extends Map<string, string> {
       this.lookups += 1;
       return this.get(key);
     });
-    const refusal = commit.execute({ database: 0, ...write });
+    const refusal = commit.execute(write, 0);
     for (const [key, record] of refusal === undefined ? commit.writes : []) {
       if (record === undefined) this.delete(key);
       else if (key.startsWith('q')) this.set(key, record);
@@ -249,7 +249,7 @@ test('only an ordered first message takes a lease, which needs version 5 and end
     [0, 2],
   ]) {
     const deliveries = (await read(driven)).messages.map(({ delivery }) => delivery);
-    const lease = { kind: 'leaseMessages', database: 0, deliveries, leaseMs: 1000 } as const;
+    const lease = { kind: 'leaseMessages', slot: 0, deliveries, leaseMs: 1000 } as const;
     driven.apply({ ...lease, term: asTerm(term + 1) });
     expect(await versions()).not.toContain(5);
     expect(driven.apply({ ...lease, term })).toMatchObject({ failedReject });

@@ -22,8 +22,8 @@ const enqueue = {
 test.each<Command>([
   { kind: 'settleMessages', database: 7, acknowledge: [delivery], reject: [delivery, delivery] },
   { kind: 'changeDeadLetters', database: 0, topic: 'a', numbers: [1, 2 ** 40], isRetry: true },
-  { kind: 'rejectMessages', term: asTerm(3), database: 7, deliveries: [delivery] },
-  { kind: 'leaseMessages', term: asTerm(3), database: 7, deliveries: [delivery], leaseMs: 1000 },
+  { kind: 'rejectMessages', term: asTerm(3), slot: 7, deliveries: [delivery] },
+  { kind: 'leaseMessages', term: asTerm(3), slot: 7, deliveries: [delivery], leaseMs: 1000 },
   { kind: 'endQueueTimers', term: asTerm(3), timers: [delivery] },
   { ...atomic({}), acknowledgements: [delivery] },
   { ...atomic({}), enqueues: [enqueue] },

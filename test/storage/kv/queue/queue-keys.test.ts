@@ -18,7 +18,7 @@ import {
 } from '../../../../storage/kv/queue/queue-keys.ts';
 
 test('messages sort by database, deadline, commit and position', () => {
-  const place = { database: 1, deadlineMs: 5, versionstamp: new Uint8Array(10), position: 0 };
+  const place = { slot: 1, deadlineMs: 5, versionstamp: new Uint8Array(10), position: 0 };
   const later = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 1, 0, 0);
   const keys = [
     place,
@@ -28,19 +28,19 @@ test('messages sort by database, deadline, commit and position', () => {
     { ...place, deadlineMs: 256 },
     { ...place, deadlineMs: 2 ** 32 },
     { ...place, deadlineMs: 2 ** 53 - 1 },
-    { ...place, database: 256, deadlineMs: 0 },
-    { ...place, database: 2 ** 32 - 1 },
+    { ...place, slot: 256, deadlineMs: 0 },
+    { ...place, slot: 2 ** 32 - 1 },
   ].map((each) => queueKey(each));
   expect(keys.toSorted()).toEqual(keys);
   expect(new Set(keys.map((key) => key.length))).toEqual(new Set([1 + 4 + 8 + 10 + 2]));
   expect(keys.every((key) => key > metaAppliedKey && key < sessionsPrefix)).toBe(true);
-  for (const wrong of [{ database: -1 }, { deadlineMs: 0.5 }, { position: 65_536 }]) {
+  for (const wrong of [{ slot: -1 }, { deadlineMs: 0.5 }, { position: 65_536 }]) {
     expect(() => queueKey({ ...place, ...wrong })).toThrow(InvariantError);
   }
 });
 
 const place = {
-  database: 7,
+  slot: 7,
   topic: 'mail.out',
   deadlineMs: 1_700_000_000_000,
   versionstamp: Buffer.from('00000000000001020000', 'hex'),
@@ -61,7 +61,7 @@ test('the messages of a queue form a range that contains no other keys', () => {
   const topics = ['', 'a', 'aa', 'b'];
   const keys = topics.map((topic) => queueKey({ ...place, topic }));
   for (const [at, topic] of topics.entries()) {
-    const { start, end } = messagesRange({ database: 7, topic });
+    const { start, end } = messagesRange({ slot: 7, topic });
     expect(keys.map((key) => key >= start && key < end)).toEqual(
       topics.map((_, one) => one === at),
     );
@@ -78,12 +78,12 @@ test('a delivery round-trips, and malformed bytes are rejected', () => {
       expect(decodeDelivery(7, wrong)).toBeUndefined();
     }
   }
-  const other = encodeDelivery({ key: deadLetterKey({ database: 7, topic: 'a' }, 1), attempts: 0 });
+  const other = encodeDelivery({ key: deadLetterKey({ slot: 7, topic: 'a' }, 1), attempts: 0 });
   expect(decodeDelivery(7, other)).toBeUndefined();
 });
 
 test('other queue records have keys distinct from messages', () => {
-  const queue = { database: 7, topic: 'a' };
+  const queue = { slot: 7, topic: 'a' };
   const letter = deadLetterKey(queue, 2 ** 40);
   const taken = reservationKey(queue, Buffer.from('\0key'));
   expect([letter, taken, queueSummaryKey(queue)].map(isMessageKey)).toEqual([false, false, false]);

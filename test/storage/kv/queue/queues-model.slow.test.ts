@@ -117,7 +117,7 @@ class Subject {
     const page = { countMax: 10_000, bytesMax: Infinity };
     const queues = [];
     for (const topic of topics) {
-      const queue = { database: 0, topic };
+      const queue = { slot: 0, topic };
       const messages = await readMessages(view, queue, page);
       const dead = await readDeadLetters(view, { queue, after: 0 }, page);
       queues.push({
@@ -127,7 +127,7 @@ class Subject {
         dead: dead.items.map(({ number, diedAt, message }) => [number, diedAt, message.attempts]),
       });
     }
-    const summaries = await readSummaries(view, { database: 0 }, page);
+    const summaries = await readSummaries(view, { slot: 0 }, page);
     view.close();
     return {
       queues,
@@ -140,7 +140,7 @@ const hex = (text: string): string => Buffer.from(text, 'latin1').toString('hex'
 
 function keyOf({ topic, due, index, position }: Waiting): string {
   const versionstamp = versionstampAt(asLogIndex(index));
-  return queueKey({ database: 0, topic, deadlineMs: due, versionstamp, position });
+  return queueKey({ slot: 0, topic, deadlineMs: due, versionstamp, position });
 }
 
 function deliveryOf(message: Waiting): Uint8Array {
@@ -246,7 +246,7 @@ async function runSeed(seed: number, steps: number): Promise<{ readonly dead: nu
         if (isByLeader) {
           const term = asTerm(isStale ? 1 : 2);
           const deliveries = rejected.map(deliveryOf);
-          subject.apply({ kind: 'rejectMessages', term, database: 0, deliveries }, 2);
+          subject.apply({ kind: 'rejectMessages', term, slot: 0, deliveries }, 2);
           if (isStale) break;
         } else {
           const acknowledge = acknowledged.map(deliveryOf);

@@ -116,7 +116,7 @@ test('watches of the range are woken by its deletion, and not by its reclamation
   const woken: string[] = [];
   for (const number of [3, 8]) {
     watchedKeys.watch(0, [keyOf(number)], () => woken.push(`key ${number}`));
-    watchedRanges.watch({ database: 0, start: keyOf(number), end: keyOf(9) }, () =>
+    watchedRanges.watch({ slot: 0, start: keyOf(number), end: keyOf(9) }, () =>
       woken.push(`from ${number}`),
     );
   }
@@ -204,7 +204,7 @@ describe('against a map that really deletes', () => {
     };
     const follow = () => {
       while (mirrored < driven.machine.lastApplied) {
-        const read = driven.machine.changes.read(everything, mirrored);
+        const read = driven.machine.changes.read({ ...everything, slot: 0 }, mirrored);
         if (read.kind !== 'changes') throw new Error('the change log was trimmed');
         for (const { deletedRanges = [], changes } of read.commits) {
           for (const { start, end } of deletedRanges) {

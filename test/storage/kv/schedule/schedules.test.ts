@@ -42,11 +42,11 @@ async function open(first: Partial<Schedule> = {}) {
         ?.commands ?? []
     );
   };
-  const messages = async (database = 0) => {
+  const messages = async (slot = 0) => {
     const view = driven.machine.openView();
     const { items } = await readMessages(
       view,
-      { database, topic: '' },
+      { slot, topic: '' },
       { countMax: 1000, bytesMax: Infinity },
     );
     view.close();

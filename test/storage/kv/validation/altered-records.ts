@@ -158,7 +158,7 @@ async function use(driven, number) {
   }
   machine.findBlob(number, encodeKey(['blob']));
   for (const topic of ['', 'mail']) {
-    const queue = { database: number, topic };
+    const queue = { slot: number, topic };
     await readDeadLetters(view, { queue, after: 0 }, unlimited);
     const { items } = await readAllMessages(view, queue, unlimited);
     const reject = items.map(({ key }) => encodeDelivery({ key, attempts: 0 }));

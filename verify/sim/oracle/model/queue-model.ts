@@ -3,6 +3,7 @@
  * delivery was valid in any past state. It covers only the default database, where the workload has its queues. Time is
  * log time.
  */
+import { asSlot } from '../../../../base/brand.ts';
 import { decodeDelivery, decodeQueueKey, isHeldKey } from '../../../../storage/index.ts';
 import type { AtomicCommand, Command, Delivery } from '../../../../storage/index.ts';
 import type { Enqueue, Mutation } from '../../../../api/model/index.ts';
@@ -153,7 +154,7 @@ export class QueueModel {
   settle(command: Command | undefined, at: At): Settled | undefined {
     if (command?.kind === 'leaseMessages') return this.#lease(command, at);
     if (command?.kind !== 'settleMessages' && command?.kind !== 'rejectMessages') return undefined;
-    const { database } = command;
+    const slot: number = command.kind === 'rejectMessages' ? command.slot : command.database;
     const [acknowledged, rejected] =
       command.kind === 'settleMessages'
         ? [command.acknowledge, command.reject]
@@ -165,7 +166,7 @@ export class QueueModel {
       includesHeld = false,
     ): readonly number[] =>
       deliveries.flatMap((bytes, position) => {
-        const message = this.#find(database, bytes, includesHeld);
+        const message = this.#find(slot, bytes, includesHeld);
         if (message === undefined) return [position];
         settle(message, position);
         return [];
@@ -181,14 +182,20 @@ export class QueueModel {
       mutations.push(...this.#reject(message, at));
     });
     // A key that an index refuses is left out.
-    const writes = { kind: 'atomic', database, checks: [], mutations, isPartial: true } as const;
+    const writes = {
+      kind: 'atomic',
+      database: slot,
+      checks: [],
+      mutations,
+      isPartial: true,
+    } as const;
     return { failedAcknowledge, failedReject, writes };
   }
 
   #lease(command: Extract<Command, { kind: 'leaseMessages' }>, at: At): Settled {
-    const { database, term, deliveries, leaseMs } = command;
+    const { slot, term, deliveries, leaseMs } = command;
     const failedReject = (term === at.term ? deliveries : []).flatMap((bytes, position) => {
-      const message = this.#find(database, bytes);
+      const message = this.#find(slot, bytes);
       if (message?.enqueue.orderingKey === undefined) return [position];
       if (leaseMs > 0) return [];
       const { attempts, deadlineMs } = this.#endAttempt(message, at);
@@ -203,8 +210,8 @@ export class QueueModel {
     return { failedAcknowledge: [], failedReject, writes: undefined };
   }
 
-  #find(database: number, bytes: Uint8Array, includesHeld = false): Message | undefined {
-    const delivery = decodeDelivery(database, bytes);
+  #find(slot: number, bytes: Uint8Array, includesHeld = false): Message | undefined {
+    const delivery = decodeDelivery(asSlot(slot), bytes);
     if (delivery !== undefined && isHeldKey(delivery.key)) {
       const held = this.#messages.get(nameOf(delivery));
       return includesHeld && held?.history.length === 0 && this.#present.has(held)
