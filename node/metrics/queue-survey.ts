@@ -1,10 +1,11 @@
 /** Reads the depth and age of the queues for scrapes, with bounded work and a bounded number of results. A database is read again only if it has changed. */
+import { asSlot, type Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import {
   ChangeCursor,
   decodeQueueKey,
   defaultDatabaseName,
-  findDatabaseWithQueues,
+  findSlotWithQueues,
   readHeldMessages,
   readMessages,
   readSummaries,
@@ -115,7 +116,7 @@ export class QueueSurvey {
       const known = before?.next.get(from);
       const holds =
         known !== undefined && !changedSlots.some((each) => each >= from && each <= known);
-      const next = holds ? known : ((await findDatabaseWithQueues(view, from)) ?? Infinity);
+      const next = holds ? known : ((await findSlotWithQueues(view, asSlot(from))) ?? Infinity);
       found.next.set(from, next);
       return next;
     };
@@ -123,10 +124,10 @@ export class QueueSurvey {
       const all: Queue[] = [];
       let slot = await findFrom(0);
       for (let count = 0; slot < Infinity && count < readMax; count += 1) {
-        const owner = slots.ownerOf(slot);
+        const owner = slots.ownerOf(asSlot(slot));
         const isSame = changed?.has(owner) === false && state.catalog.isLive(owner);
         const known = isSame ? before?.queues.get(slot) : undefined;
-        const queues = known ?? (await this.#readDatabase(view, slot));
+        const queues = known ?? (await this.#readDatabase(view, asSlot(slot)));
         found.queues.set(slot, queues);
         all.push(...queues.slice(0, readMax - all.length));
         if (all.length >= readMax || this.#isClosed) break;
@@ -140,26 +141,25 @@ export class QueueSurvey {
     }
   }
 
-  async #readDatabase(view: ReadView, database: number): Promise<Queue[]> {
+  async #readDatabase(view: ReadView, slot: Slot): Promise<Queue[]> {
     const { state } = this.#deps;
-    const owner = state.catalog.slots.ownerOf(database);
+    const owner = state.catalog.slots.ownerOf(slot);
     const name = owner === 0 ? defaultDatabaseName : state.catalog.find(owner)?.name;
     // A database that was dropped or has moved keeps its records until they are cleared.
     if (name === undefined || !state.catalog.directory.serves(owner)) return [];
     const { items } = await readSummaries(
       view,
-      { database },
+      { slot },
       { countMax: readMax, bytesMax: Infinity },
     );
     const queues: Queue[] = [];
     for (const { topic, summary } of items) {
       const { messages, deadLetters, held: count = 0 } = summary;
       const one = { countMax: 1, bytesMax: 1 };
-      const [first] =
-        messages === 0 ? [] : (await readMessages(view, { database, topic }, one)).items;
+      const [first] = messages === 0 ? [] : (await readMessages(view, { slot, topic }, one)).items;
       const dueAtMs = first === undefined ? Infinity : decodeQueueKey(first.key).deadlineMs;
       const [oldest] =
-        count === 0 ? [] : (await readHeldMessages(view, { database, topic }, one)).items;
+        count === 0 ? [] : (await readHeldMessages(view, { slot, topic }, one)).items;
       const held = oldest && { count, sinceMs: decodeQueueKey(oldest.key).deadlineMs };
       queues.push({ database: name, topic, messages, deadLetters, dueAtMs, held });
     }

@@ -1,4 +1,5 @@
 /** Applies the rest of the Raft log to a salvaged state, and adds the keys whose outcome the damage may have changed. */
+import type { Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { IoError, NewerVersionError, UnknownFormatError } from '../errors.ts';
@@ -51,7 +52,7 @@ export async function replayLog(
       }
       const command = losses.isEmpty ? undefined : commandOf(entry);
       if (command?.kind === 'atomic')
-        addDoubts(machine.catalog.slots.resolve(command), result, losses);
+        addDoubts(command, machine.catalog.slots.of(command.database), result, losses);
     }
     if (machine.isFull) await machine.whenDrained();
     await new Promise<void>((resolve) => clock.soon(resolve));
@@ -60,7 +61,8 @@ export async function replayLog(
 }
 
 function addDoubts(
-  { database: slot, checks, mutations, enqueues = [], acknowledgements = [] }: AtomicCommand,
+  { checks, mutations, enqueues = [], acknowledgements = [] }: AtomicCommand,
+  slot: Slot,
   result: CommandResult | undefined,
   losses: Losses,
 ): void {
