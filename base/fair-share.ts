@@ -6,17 +6,18 @@
  * The same rule divides an owner's share between its backend and its users, and again among the users (U-4).
  * Apply divides stored results by that rule, so changing `userShareBeside` changes the log format (N-6).
  */
+import type { DatabaseNumber } from './brand.ts';
 
 const heldPerFree = 4;
 /** Beyond that rule each user may hold a small part, until the users together hold `usersPartMax`. */
 const smallPart = 1 / 500;
 const usersPartMax = 0.9;
 
-/** Whose shares a call uses: those of one user of a database, or without `user` those of its backend. */
-export type Party = { readonly database: number; readonly user?: string | undefined };
+/** Whose shares a call uses: those of one user of a database, or those of its backend if `user` is undefined. */
+export type Party = { readonly database: DatabaseNumber; readonly user: string | undefined };
 
 /** The party of administration and monitoring, so that no database can lock the operator out. */
-export const administration: Party = { database: -1 };
+export const administration: Party = { database: -1, user: undefined };
 
 export function partyKeyOf(owner: number, user: string | undefined): number | string {
   return user === undefined ? owner : `${owner} ${user}`;

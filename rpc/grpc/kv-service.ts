@@ -291,7 +291,7 @@ export class KvService {
   ): Promise<CommandResult> {
     const { reads } = this.#gateway;
     const count = readsOfRanges(command.checks);
-    await reads.admit(command.database, count, times.deadline, access.user);
+    await reads.admit(access, count, times.deadline);
     reads.addAdmitted(command.database, count);
     return await this.#data.write(access, command, times);
   }
@@ -314,7 +314,7 @@ export class KvService {
       const readAt = { appliedIndex: result.appliedIndex, stalenessMs };
       if ('list' in result) {
         const { list } = result;
-        this.#gateway.reads.add(database, list.count - 1, user);
+        this.#gateway.reads.add(access, list.count - 1);
         const exhausted = list.count < call.limit;
         yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
         return;
@@ -433,7 +433,7 @@ async function* listChunks(
   },
   reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
-  const { database, user, call, readAt } = listing;
+  const { database, call, readAt } = listing;
   const { start, end, reverse, keysOnly: headsOnly, countOnly, limit } = call;
   const encoding = cachedEncodingOf(call);
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly, limit });
@@ -441,7 +441,7 @@ async function* listChunks(
   // The request itself has counted as one read.
   let prepaid = 1;
   const encode = (entries: readonly ListedEntry[], exhausted: boolean): Uint8Array => {
-    reads.add(database, entries.length - prepaid, user);
+    reads.add(listing, entries.length - prepaid);
     prepaid = 0;
     return encodeListResponse(entries, { call, readAt, exhausted });
   };

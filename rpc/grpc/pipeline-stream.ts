@@ -45,7 +45,7 @@ import type { RequestMeter } from '../request-meter.ts';
 /** Added to each request's size when a slice is measured, since even an empty request takes time. */
 const requestCostBytes = 32;
 /** The owner of the requests of streams whose database is not known. */
-const noDatabase: Party = { database: -1 };
+const noDatabase: Party = { database: -1, user: undefined };
 /** The limit on unread rejections for a client without a valid token. */
 const anonymousUnsentBytesMax = 1024;
 /** Shared, because constructing an error costs more than the request that it rejects. */

@@ -494,7 +494,7 @@ export class QueueService {
   #readFetched<T>(database: DatabaseNumber, read: () => T): T | Promise<T> {
     const result = this.#deps.gateway.state.attempt(read);
     return result instanceof Miss
-      ? result.retry({ database }, () => this.#readFetched(database, read))
+      ? result.retry({ database, user: undefined }, () => this.#readFetched(database, read))
       : result;
   }
 
@@ -530,7 +530,10 @@ export class QueueService {
     isStrong = this.#deps.isSalvaged !== true,
   ): Promise<T> {
     const { result } = await this.#data.readAll(access, consistencyOf(isStrong), deadline, {
-      read: (state) => ({ view: state.view(), slot: this.#deps.slots().of(access.database) }),
+      read: (state) => ({
+        view: state.view(undefined),
+        slot: this.#deps.slots().of(access.database),
+      }),
       discard: ({ view }) => view.close(),
     });
     const { view, slot } = result;

@@ -116,7 +116,7 @@ export class KvorumServer {
           ownerOf: (head, path) =>
             isAdministration(path) && deps.guard.mayAdminister?.(head) === true
               ? administration
-              : (deps.guard.partyOf?.(head) ?? { database: 0 }),
+              : (deps.guard.partyOf?.(head) ?? { database: 0, user: undefined }),
           findRefusal: (head) => server.services.calls.findRefusal(head),
           awaitRefusal: async (head) => await server.services.calls.awaitRefusal(head),
         },

@@ -1,15 +1,11 @@
 /** A call whose messages count against a quota until they are sent. The HTTP server counts only the bytes that it was given. */
 import { limits } from '../../api/index.ts';
-import type { FairShare } from '../../base/fair-share.ts';
+import type { FairShare, Party } from '../../base/fair-share.ts';
 import type { ServerCall } from '../../net/index.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
 
 /** The bytes of the messages that all calls hold, and whose this call is. */
-export type Held = {
-  readonly bytes: FairShare;
-  readonly database: number;
-  readonly user?: string | undefined;
-};
+export type Held = Party & { readonly bytes: FairShare };
 
 export class HeldCall extends PulledCall {
   readonly #held: Held | undefined;

@@ -9,7 +9,7 @@
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type {
@@ -76,7 +76,7 @@ type ReadCall = {
 };
 
 /** The entry bytes that one read has buffered. */
-type Hold = Pick<Grant, 'database' | 'user'> & { bytes: number };
+type Hold = Party & { bytes: number };
 
 type Measured = {
   readonly rangeBytes: readonly number[];
@@ -191,7 +191,7 @@ export class SnapshotReads {
 
   /** Each range has already counted as one read. */
   #countRange({ grant }: Pick<ReadCall, 'grant'>, entryCount: number): void {
-    this.#gateway.reads.add(grant.database, entryCount - 1, grant.user);
+    this.#gateway.reads.add(grant, entryCount - 1);
   }
 
   async #respondFromView(call: ReadCall, view: ReadView): Promise<HttpResponse> {

@@ -17,7 +17,7 @@ const undecidedMax = 20_000;
 export type Propose = (
   term: Term,
   command: Uint8Array,
-  user?: string,
+  user: string | undefined,
   rivalry?: Rivalry,
 ) => Promise<ForwardOutcome>;
 

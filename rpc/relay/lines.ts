@@ -120,7 +120,7 @@ export class Line implements AttemptLine {
     this.sessions = new Sessions({
       clock: deps.clock,
       open: (database, outcomes) => {
-        const open = { path: openSessionPath, database };
+        const open = { path: openSessionPath, database, user: undefined };
         const call = { open, data: undefined, isWrite: true, mayLeave: () => true };
         return new RemoteAttempt(this, call, outcomes);
       },

@@ -47,7 +47,12 @@ import {
 } from '../../api/index.ts';
 
 /** Read and write access to the default database, forever. */
-export const defaultAccess: Grant = { database: 0, isReadOnly: false, recheck: () => undefined };
+export const defaultAccess: Grant = {
+  database: 0,
+  user: undefined,
+  isReadOnly: false,
+  recheck: () => undefined,
+};
 
 /** Grants every call. */
 export const openGuard: CallGuard = {
@@ -216,7 +221,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const own = holder?.database ?? 0;
     if (database === undefined || this.#isConfined(holder, 'data'))
       return { database: own, user: holder?.prefixes?.user };
-    return { database: this.#findDatabase(database, 'data') ?? own };
+    return { database: this.#findDatabase(database, 'data') ?? own, user: undefined };
   }
 
   /** Returns the token that a call carries; a stored token may have expired. This authorizes nothing. */

@@ -131,6 +131,7 @@ export class ClientData {
     if (prefixes !== undefined) denyUngranted();
     return this.#reads.run(consistency, deadline, {
       database,
+      user: undefined,
       read: () => read(this.#gateway.state),
       discard,
     });
@@ -165,7 +166,7 @@ export class ClientData {
       database,
       user: prefixes?.user,
       read: () => {
-        const view = this.#gateway.state.view();
+        const view = this.#gateway.state.view(undefined);
         try {
           return view.indexesOf(database);
         } finally {

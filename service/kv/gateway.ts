@@ -262,7 +262,7 @@ export class RequestGateway implements Gateway {
   async proposeForwarded(
     term: Term,
     command: Uint8Array,
-    user?: string,
+    user: string | undefined,
     rivalry?: Rivalry,
   ): Promise<ForwardOutcome> {
     const decoded = decodeForwarded(command);

@@ -3,6 +3,7 @@
  * unapplied entry there touches the read, the applied state gives the same result as the state at the commit index.
  * Any node reads in this way while apply waits for storage, with the entries up to its read index (Q-14).
  */
+import type { Party } from '../../base/fair-share.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import { AnswerTooLargeError, IndexNotReadyError } from '../../api/index.ts';
 import { Miss } from '../../storage/index.ts';
@@ -15,13 +16,12 @@ export type Reading<T> = {
   readonly discard?: ((result: T) => void) | undefined;
   /** `read` depends only on what it looks up in `state`, so it need not wait for writes to other keys. */
   readonly isKeyed?: true;
-  /** Set for a client's read, which only this database's owner serves. It is counted, and subject to the limit on rate. */
-  readonly database?: number;
-  /** Whose shares and rate it uses (U-4). Absent: the backend's. */
-  readonly user?: string | undefined;
   /** The reads that it counts as; at least 1. */
   readonly count?: number | undefined;
-};
+} & (Party | NoParty);
+
+/** Only a client's read has a party. Its database's owner serves it, counts it and holds it to the limit on rate. */
+type NoParty = { readonly database?: undefined; readonly user?: undefined };
 
 /** A result that is valid if the lease still holds, or the index to apply before the next attempt. */
 export type Attempt<T> = { readonly result: T } | { readonly waitFor: LogIndex };

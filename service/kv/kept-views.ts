@@ -94,7 +94,7 @@ export class KeptViews {
 
   /** A user's reads are authorized by the current indexes (Y-10), so the view must have the same. */
   #isUsable({ view, party: { database, user } }: Kept): boolean {
-    const current = user === undefined ? undefined : this.#state.view();
+    const current = user === undefined ? undefined : this.#state.view(undefined);
     try {
       const indexes = describeIndexes(view, database);
       return current === undefined || indexes === describeIndexes(current, database);

@@ -77,11 +77,10 @@ export class LocalReads {
     deadline: MonotonicMs,
     reading: Reading<T>,
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
-    const { database } = reading;
     const admitted =
-      database === undefined
+      reading.database === undefined
         ? undefined
-        : this.#gateway.reads.admit(database, countOf(reading), deadline, reading.user);
+        : this.#gateway.reads.admit(reading, countOf(reading), deadline);
     return admitted === undefined
       ? this.#run(consistency, deadline, reading)
       : admitted.then(() => this.#run(consistency, deadline, reading));

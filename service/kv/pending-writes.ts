@@ -94,7 +94,7 @@ export type PendingWritesDeps = {
     command: {
       readonly term: Term;
       readonly command: Uint8Array;
-      readonly user?: string | undefined;
+      readonly user: string | undefined;
       readonly rivalry?: Rivalry | undefined;
     },
     database: number,

@@ -82,8 +82,8 @@ export class Resolver {
   propose(
     command: ClientCommand,
     settle: Settle,
-    forwarded?: Forwarded,
-    user?: string,
+    forwarded: Forwarded | undefined,
+    user: string | undefined,
     rivalry?: Rivalry,
   ): void {
     if (command.kind !== 'atomic' || this.#deps.node().leadership().role !== 'leader')
@@ -104,8 +104,8 @@ export class Resolver {
   #propose(
     command: ClientCommand,
     settle: Settle,
-    forwarded?: Forwarded,
-    user?: string,
+    forwarded: Forwarded | undefined,
+    user: string | undefined,
     events?: TurnEvents,
   ): void {
     const node = this.#deps.node();

@@ -35,20 +35,20 @@ export class ScanScheduler {
   }
 
   /** Wraps `view` so that its scans wait for a slot before each read. */
-  wrap(view: ReadView, user?: string): ReadView {
+  wrap(view: ReadView, user: string | undefined): ReadView {
     return {
       appliedIndex: view.appliedIndex,
       scan: (range) => this.#wrapScan(view.scan(range), range.database, user),
       setIdleSince: (time) => view.setIdleSince?.(time),
       get: (database, key) => view.get(database, key),
-      scanStored: (range) => this.#wrapScan(view.scanStored(range), noDatabase),
+      scanStored: (range) => this.#wrapScan(view.scanStored(range), noDatabase, undefined),
       indexesOf: (database) => view.indexesOf(database),
       verifyIndex: (request) => view.verifyIndex(request),
       close: () => view.close(),
     };
   }
 
-  #wrapScan(scan: RangeScan, database: number, user?: string): RangeScan {
+  #wrapScan(scan: RangeScan, database: number, user: string | undefined): RangeScan {
     const requeue = async (): Promise<void> => {
       this.#slots = scansAtOnceMax;
       const turn = this.#awaitTurn(database, user);
@@ -89,7 +89,7 @@ export class ScanScheduler {
     }));
   }
 
-  #awaitTurn(database: number, user?: string): Promise<void> {
+  #awaitTurn(database: number, user: string | undefined): Promise<void> {
     return new Promise((resolve) => {
       const key = laneKeyOf(database, user);
       const queue: Queue = this.#waiting.get(key) ?? {

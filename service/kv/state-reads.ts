@@ -4,9 +4,9 @@ import type { KvReads } from '../ports/gateway.ts';
 /** Exposes the reads of a state machine. `wrapView` lets the node schedule the scans of its views. */
 export function readsOf(
   machine: KvStateMachine,
-  wrapView: (view: ReadView, user?: string) => ReadView = (view) => view,
+  wrapView: (view: ReadView, user: string | undefined) => ReadView = (view) => view,
 ): KvReads {
-  const view = (user?: string): ReadView => wrapView(machine.openView(), user);
+  const view = (user: string | undefined): ReadView => wrapView(machine.openView(), user);
   return {
     get appliedIndex() {
       return machine.lastApplied;

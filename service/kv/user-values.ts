@@ -31,7 +31,8 @@ export class UserValues {
 
   /** Returns the commit to propose, or throws a `KvorumError`. The user pays for the time either way. */
   require(command: AtomicCommand, user: string): AtomicCommand {
-    if (this.#time.delayMs(command.database, 0, user) > 0)
+    const party = { database: command.database, user };
+    if (this.#time.delayMs(party) > 0)
       throw new OverloadedError(
         'this user is over a fair share of the time for validating values; try again later',
       );
@@ -40,7 +41,7 @@ export class UserValues {
       return withPortableValues(command);
     } finally {
       const tookMs = Math.min(this.#clock.monotonic() - startedAt, chargedMsMax);
-      this.#time.take(command.database, 1000 * tookMs, user);
+      this.#time.take(party, 1000 * tookMs);
     }
   }
 }

@@ -36,8 +36,8 @@ export type Rights = {
 };
 
 export type Grant = Rights & {
-  /** Whose shares and rates the call uses (U-4). Absent: the backend's. */
-  readonly user?: string | undefined;
+  /** Whose shares and rates the call uses (U-4). Undefined: the backend's. */
+  readonly user: string | undefined;
   /** The caller may also administer the cluster. */
   readonly isAdmin?: boolean;
   /**

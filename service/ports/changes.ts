@@ -7,8 +7,8 @@ import type { ChangeRange, CommittedChanges } from '../../storage/index.ts';
 
 export type ChangesParams = {
   readonly range: ChangeRange;
-  /** Whose shares and rate it uses (U-4). Absent: the backend's. */
-  readonly user?: string | undefined;
+  /** Whose shares and rate it uses (U-4). Undefined: the backend's. */
+  readonly user: string | undefined;
   /** The stream starts after this commit. Undefined starts at the current applied index. */
   readonly since: LogIndex | undefined;
   /** The client also has some commits of the entry after `since`. */

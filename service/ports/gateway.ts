@@ -1,4 +1,5 @@
 /** The transport-independent interface through which front ends write, read and get a node's status. */
+import type { Party } from '../../base/fair-share.ts';
 import type { DatabaseNumber, LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Entry } from '../../raft/index.ts';
 import type {
@@ -101,7 +102,7 @@ export interface KvReads
   /** Also serves a blob that its key has recently given up. */
   readBlobChunk(database: DatabaseNumber, blob: number, chunk: number): Uint8Array | undefined;
   /** Opens a snapshot of the current state, which the caller must close. Its scans take the turns of `user`. */
-  view(user?: string): ReadView;
+  view(user: string | undefined): ReadView;
   /** Returns what an unapplied entry may change (G-7). */
   touchesOf(entry: Entry): Touches;
   trackedRanges(): KvStateMachine['trackedRanges'];
@@ -148,16 +149,11 @@ export type AppliedWait = {
 /** Counts the keys, entries and changes that clients read, and limits their rate. `LocalReads` calls the first two. */
 export interface ClientReads {
   /** Pays for `count` reads. Returns a promise if the request must wait, which may reject with `RateLimitedError`. */
-  admit(
-    database: DatabaseNumber,
-    count: number,
-    deadline: MonotonicMs,
-    user?: string,
-  ): Promise<void> | undefined;
+  admit(party: Party, count: number, deadline: MonotonicMs): Promise<void> | undefined;
   /** Counts reads that `admit` has paid for. */
   addAdmitted(database: DatabaseNumber, count: number): void;
   /** Counts further reads, such as those of a stream. It never refuses: later requests pay. */
-  add(database: DatabaseNumber, count: number, user?: string): void;
+  add(party: Party, count: number): void;
   /** Returns 0 if a user's stream may read now, or else when to ask again. */
   streamDelayMs(database: DatabaseNumber, user: string): number;
 }

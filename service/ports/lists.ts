@@ -28,7 +28,7 @@ export type ListUpdate = LivePage | 'building';
 
 export type LiveListParams = Pick<WatchParams, 'checkAccess'> & {
   readonly query: ListQuery;
-  readonly user?: string | undefined;
+  readonly user: string | undefined;
   /** Throws if the caller may not list the range. Called in the turn that opens each view, so it sees the same indexes. */
   readonly checkRange?: (() => void) | undefined;
 };

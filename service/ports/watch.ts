@@ -11,8 +11,8 @@ export type WatchedState = {
 
 export type WatchParams = {
   readonly database: DatabaseNumber;
-  /** Whose shares and rate it uses (U-4). Absent: the backend's. */
-  readonly user?: string | undefined;
+  /** Whose shares and rate it uses (U-4). Undefined: the backend's. */
+  readonly user: string | undefined;
   readonly keys: readonly Uint8Array[];
   /** The minimum interval between states. Defaults to 0. */
   readonly gapMs?: number;

@@ -470,7 +470,7 @@ export class QueueHub {
         if (this.#link === link) this.#acceptWhenCached(each, link);
     };
     void found
-      .retry({ database: firstOwnerOf(consumer.options.slot) }, again)
+      .retry({ database: firstOwnerOf(consumer.options.slot), user: undefined }, again)
       .catch((error: unknown) => {
         if (!(error instanceof ViewEndedError)) throw error;
       });

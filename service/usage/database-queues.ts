@@ -8,7 +8,7 @@
 import type { DatabaseNumber } from '../../base/brand.ts';
 import { writesInFlightMax } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { FairShare, partyKeyOf } from '../../base/fair-share.ts';
+import { FairShare, partyKeyOf, type Party } from '../../base/fair-share.ts';
 import type { RateLimit } from './rate-limit.ts';
 
 /** What a database's backend may start in one round, and its users together. */
@@ -21,7 +21,6 @@ const waitersMax = 2 * writesInFlightMax;
 const recheckMsPerQueue = 0.1;
 
 export type Waiter = {
-  readonly user?: string | undefined;
   /** What it takes of the rate limit. Undefined if it is exempt, and waits only for a backlog. */
   readonly tokens: number | undefined;
   /** What it takes of a round. */
@@ -33,10 +32,8 @@ export type Waiter = {
   readonly refuse: (isOverRate: boolean) => void;
 };
 
-type Queue = {
+type Queue = Party & {
   readonly key: number | string;
-  readonly database: DatabaseNumber;
-  readonly user: string | undefined;
   /** All waiters with their timeouts, in order of arrival. Never empty. */
   readonly waiters: Map<Waiter, Timer>;
   /** The waiters that no backlog is known to hold up. */
@@ -63,15 +60,14 @@ export class DatabaseQueues {
   }
 
   /** True if a new request must wait behind others, or for the rate limit. */
-  mustWait(database: DatabaseNumber, user?: string): boolean {
-    const queue = this.#queues.get(partyKeyOf(database, user));
-    return (queue?.eligible.size ?? 0) > 0 || this.#rate.delayMs(database, 0, user) > 0;
+  mustWait(party: Party): boolean {
+    const queue = this.#queues.get(partyKeyOf(party.database, party.user));
+    return (queue?.eligible.size ?? 0) > 0 || this.#rate.delayMs(party) > 0;
   }
 
-  add(database: DatabaseNumber, deadline: number, waiter: Waiter): void {
+  add({ database, user }: Party, deadline: number, waiter: Waiter): void {
     // The other half of the time is for the request itself.
     const waitMs = Math.max(0, Math.min(waitMsMax, (deadline - this.#clock.monotonic()) / 2));
-    const { user } = waiter;
     const queue = this.#queues.get(partyKeyOf(database, user)) ?? emptyQueue(database, user);
     const rateMs = this.#rateDelayMs(queue, waiter, queue.tokens);
     // A hopeless wait could outlast the deadline of a forwarded write, whose outcome would then be unknown.
@@ -182,8 +178,8 @@ export class DatabaseQueues {
     return false;
   }
 
-  #rateDelayMs({ database, user }: Queue, { tokens }: Waiter, tokensAhead: number): number {
-    return tokens === undefined ? 0 : this.#rate.delayMs(database, tokensAhead, user);
+  #rateDelayMs(queue: Queue, { tokens }: Waiter, tokensAhead: number): number {
+    return tokens === undefined ? 0 : this.#rate.delayMs(queue, tokensAhead);
   }
 
   #remove(queue: Queue, waiter: Waiter): void {

@@ -5,6 +5,7 @@
  * Users take only from the upper half of the bucket, so the backend always finds tokens. What a user takes beyond that is
  * the user's own debt (user-debts.ts), which is paid from the same half.
  */
+import type { Party } from '../../base/fair-share.ts';
 import type { DatabaseNumber } from '../../base/brand.ts';
 import { RateLimitedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -49,7 +50,7 @@ export class RateLimit {
   }
 
   /** Returns the milliseconds until there is a token, if others first take `ahead`. */
-  delayMs(database: DatabaseNumber, ahead = 0, user?: string): number {
+  delayMs({ database, user }: Party, ahead = 0): number {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return 0;
     const { tokens, debts, credit } = this.#fill(database, perSecond);
@@ -71,7 +72,7 @@ export class RateLimit {
   }
 
   /** `isRequest` is false for the further cost of a request or a stream. */
-  take(database: DatabaseNumber, cost: number, user?: string, isRequest = true): void {
+  take({ database, user }: Party, cost: number, isRequest = true): void {
     const perSecond = this.#perSecondOf(database);
     if (perSecond === 0) return;
     const bucket = this.#fill(database, perSecond);
@@ -93,7 +94,7 @@ export class RateLimit {
   }
 
   /** Counts a refusal, and returns its error. */
-  refuse(database: DatabaseNumber, user?: string): RateLimitedError {
+  refuse({ database, user }: Party): RateLimitedError {
     if (this.#buckets.has(database)) this.#refused.set(database, this.refusedCount(database) + 1);
     const who =
       user === undefined

@@ -1,4 +1,5 @@
 /** Counts what clients read from each database on this node, and holds it to `Quota.readsPerSecond`. */
+import type { Party } from '../../base/fair-share.ts';
 import type { DatabaseNumber } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ClientReads, KvReads } from '../ports/gateway.ts';
@@ -23,16 +24,11 @@ export class ReadMeter implements ClientReads {
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
-  admit(
-    database: DatabaseNumber,
-    count: number,
-    deadline: number,
-    user?: string,
-  ): Promise<void> | undefined {
+  admit(party: Party, count: number, deadline: number): Promise<void> | undefined {
     const { rate } = this;
-    if (!rate.isLimited(database)) return undefined;
-    if (this.#queues.mustWait(database, user)) return this.#wait(database, count, deadline, user);
-    rate.take(database, count, user);
+    if (!rate.isLimited(party.database)) return undefined;
+    if (this.#queues.mustWait(party)) return this.#wait(party, count, deadline);
+    rate.take(party, count);
     return undefined;
   }
 
@@ -40,10 +36,10 @@ export class ReadMeter implements ClientReads {
     this.unreported.set(database, (this.unreported.get(database) ?? 0) + count);
   }
 
-  add(database: DatabaseNumber, count: number, user?: string): void {
+  add(party: Party, count: number): void {
     if (count <= 0) return;
-    this.rate.take(database, count, user, false);
-    this.addAdmitted(database, count);
+    this.rate.take(party, count, false);
+    this.addAdmitted(party.database, count);
   }
 
   streamDelayMs(database: DatabaseNumber, user: string): number {
@@ -55,18 +51,17 @@ export class ReadMeter implements ClientReads {
     this.#queues.flush();
   }
 
-  #wait(database: DatabaseNumber, count: number, deadline: number, user?: string): Promise<void> {
+  #wait(party: Party, count: number, deadline: number): Promise<void> {
     const { rate } = this;
     return new Promise((resolve, reject) => {
-      this.#queues.add(database, deadline, {
-        user,
+      this.#queues.add(party, deadline, {
         tokens: count,
         units: 0,
         start: () => {
-          rate.take(database, count, user);
+          rate.take(party, count);
           resolve();
         },
-        refuse: () => reject(rate.refuse(database, user)),
+        refuse: () => reject(rate.refuse(party)),
       });
     });
   }

@@ -22,12 +22,12 @@ export class UserRecords {
   take(command: ClientCommand, user: string): OverloadedError | undefined {
     const count = command.kind === 'openSession' ? 1 : deletedRangesOf(command);
     if (count === 0) return undefined;
-    const database = databaseOf(command);
-    if (this.#rate.delayMs(database, 0, user) > 0)
+    const party = { database: databaseOf(command), user };
+    if (this.#rate.delayMs(party) > 0)
       return new OverloadedError(
         `this user is over a fair share of ${recordsPerSecond} new sessions and range deletions per second; try again later`,
       );
-    this.#rate.take(database, count, user);
+    this.#rate.take(party, count);
     return undefined;
   }
 }

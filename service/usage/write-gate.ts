@@ -65,7 +65,7 @@ export class WriteGate {
     this.#queues = new DatabaseQueues(clock, this.rate);
   }
 
-  weigh(command: ClientCommand, user?: string): GatedWrite {
+  weigh(command: ClientCommand, user: string | undefined): GatedWrite {
     const listed = costOf(command);
     // Otherwise a user could fill the log by opening sessions.
     const cost = listed === 'exempt' && user !== undefined ? oneWrite : listed;
@@ -88,8 +88,8 @@ export class WriteGate {
     const { database, user, tokens } = write;
     const needsTurn =
       tokens !== undefined &&
-      (this.#queues.mustWait(database, user) ||
-        this.#crowdsOthers(database) ||
+      (this.#queues.mustWait(write) ||
+        this.#crowdsOthers(database, undefined) ||
         (user !== undefined && this.#crowdsOthers(database, user)));
     if (needsTurn || this.#findObstacle(write) !== undefined) return false;
     this.#enter(write);
@@ -102,9 +102,8 @@ export class WriteGate {
     deadline: number,
     settle: (refusal?: RateLimitedError | OverloadedError) => void,
   ): void {
-    const { database, user, tokens, units } = write;
-    this.#queues.add(database, deadline, {
-      user,
+    const { tokens, units } = write;
+    this.#queues.add(write, deadline, {
       tokens,
       units,
       findObstacle: () => this.#findObstacle(write),
@@ -115,7 +114,7 @@ export class WriteGate {
       refuse: (isOverRate) =>
         settle(
           isOverRate && write.slowedBy === undefined
-            ? this.rate.refuse(database, user)
+            ? this.rate.refuse(write)
             : overloadedBy(write.slowedBy),
         ),
     });
@@ -141,7 +140,7 @@ export class WriteGate {
   }
 
   /** A lone database takes no turns: they would split its batches, which costs throughput on a slow disk. */
-  #crowdsOthers(database: DatabaseNumber, user?: string): boolean {
+  #crowdsOthers(database: DatabaseNumber, user: string | undefined): boolean {
     const held = this.#inFlight.heldBy(database, user);
     return held >= unitsPerRound && held < this.#inFlight.total;
   }
@@ -150,11 +149,12 @@ export class WriteGate {
   #takeFreeRepeat(command: ClientCommand, user: string | undefined): boolean {
     if (command.kind !== 'atomic' || command.idempotency === undefined) return false;
     const { database, idempotency } = command;
+    const party = { database, user };
     const isFree =
       this.rate.isLimited(database) &&
-      this.#repeats.delayMs(database, 0, user) === 0 &&
+      this.#repeats.delayMs(party) === 0 &&
       this.#state.hasIdempotencyKey(database, idempotency.key, command);
-    if (isFree) this.#repeats.take(database, 1, user);
+    if (isFree) this.#repeats.take(party, 1);
     return isFree;
   }
 
@@ -178,8 +178,9 @@ export class WriteGate {
     return undefined;
   }
 
-  #enter({ database, user, tokens, units }: GatedWrite): void {
-    if (tokens !== undefined) this.rate.take(database, tokens, user);
+  #enter(write: GatedWrite): void {
+    const { database, user, tokens, units } = write;
+    if (tokens !== undefined) this.rate.take(write, tokens);
     this.#inFlight.add(database, units, user);
   }
 }

@@ -248,9 +248,9 @@ export class ChangesHub implements ChangesPort {
     yield this.#resync('rangeDeleted', reader.database, deletion.index);
   }
 
-  #countReads({ database, waiter }: Reader, commits: readonly CommittedChanges[]): void {
+  #countReads({ waiter }: Reader, commits: readonly CommittedChanges[]): void {
     const count = commits.reduce((sum, { changes }) => sum + changes.length, 0);
-    this.#deps.gateway.reads.add(database, count, waiter.user);
+    this.#deps.gateway.reads.add(waiter, count);
   }
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
@@ -382,7 +382,7 @@ export class ChangesHub implements ChangesPort {
     this.#readers.add(database, 1, user);
     const reader: Reader = {
       database,
-      waiter: this.#queue.join(database, 0, user),
+      waiter: this.#queue.join({ database, user }, 0),
       slots: this.#deps.catalog().slots,
       position,
       delivered: position,

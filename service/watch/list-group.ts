@@ -210,7 +210,7 @@ export class ListGroup {
     for (const [position, list] of lists.entries()) {
       if (position > 0 && position % listsPerTurn === 0)
         await new Promise<void>((resolve) => clock.soon(resolve));
-      gateway.reads.add(this.query.database, Math.max(1, entries.length), list.params.user);
+      gateway.reads.add(list.waiter, Math.max(1, entries.length));
       if (!this.#hasAccess(list)) continue;
       const isRepeated = page !== undefined && page.digest === list.digest;
       list.digest = page?.digest ?? list.digest;

@@ -40,7 +40,7 @@ export class ListHub implements ListsPort {
     const name = this.#groupNameOf(params);
     const group = this.#groups.get(name) ?? new ListGroup(query, this.#deps);
     this.#groups.set(name, group);
-    const waiter = queue.join(database, 0, user);
+    const waiter = queue.join({ database, user }, 0);
     const close = (): void => {
       if (!group.remove(list)) return;
       release();

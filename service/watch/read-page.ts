@@ -10,7 +10,11 @@ import type { ListQuery, LivePage } from '../ports/lists.ts';
 const digestDigits = 32;
 
 /** Reads the state of the calling turn. Rejects with `AnswerTooLargeError`, or with the error of a list. */
-export async function readPage(state: KvReads, query: ListQuery, user?: string): Promise<LivePage> {
+export async function readPage(
+  state: KvReads,
+  query: ListQuery,
+  user: string | undefined,
+): Promise<LivePage> {
   const appliedIndex = stampedIndexOf(state, query.database);
   const view = state.view(user);
   try {

@@ -8,7 +8,7 @@
  * A user's waiters are held while the user is over the rate of reads (U-4). They stay due, so no change is lost.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
-import { partyKeyOf } from '../../base/fair-share.ts';
+import { partyKeyOf, type Party } from '../../base/fair-share.ts';
 import { Turns } from '../../base/turns.ts';
 import { SetMap } from '../../base/set-map.ts';
 import { ChangeCursor, type ChangeSource } from '../../storage/index.ts';
@@ -74,7 +74,7 @@ export class WaitQueue {
   }
 
   /** Adds a waiter that starts out due and with its access unchecked. */
-  join(database: number, gapMs: number, user?: string): Waiter {
+  join({ database, user }: Party, gapMs: number): Waiter {
     const waiter: Waiter = {
       database,
       user,

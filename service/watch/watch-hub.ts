@@ -138,7 +138,7 @@ export class WatchHub implements WatchPort {
     this.#requireCapacity(database, keys.length, keyBytes, user);
     const group = this.#groupOf(database, keys, keyBytes);
     this.#count(group, 1, user);
-    const waiter = this.#queue.join(database, gapMs, user);
+    const waiter = this.#queue.join(params, gapMs);
     group.waiters.add(waiter);
     return new Watch(this.#shared, { group, waiter, checkAccess }, receiver);
   }
@@ -185,7 +185,7 @@ export class WatchHub implements WatchPort {
     const { database, keys } = group;
     requireServed(gateway.state, database);
     const read = this.#lastRead?.group === group ? this.#lastRead : this.#readAnew(group);
-    if (!(read instanceof Miss)) gateway.reads.add(database, keys.length, user);
+    if (!(read instanceof Miss)) gateway.reads.add({ database, user }, keys.length);
     return read;
   }
 

@@ -295,7 +295,10 @@ export class SweepSearches {
     if (view.hasEnded) throw new ViewEndedError('the state was replaced during a search');
     const found = this.#deps.state().coldReads.attempt(read);
     if (!(found instanceof Miss)) return found;
-    return await found.retry({ database: 0 }, async () => await this.#lookUp(view, read));
+    return await found.retry(
+      { database: 0, user: undefined },
+      async () => await this.#lookUp(view, read),
+    );
   }
 
   /** Leaves out the due timers of frozen databases, which would hold up the others. */

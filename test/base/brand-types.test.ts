@@ -1,7 +1,8 @@
 /** What must not compile. `npm run check` evaluates these expectations; at run time they do nothing. */
 import { expectTypeOf, test } from 'vitest';
 import type { DatabaseNumber, Slot } from '../../base/brand.ts';
-import type { Grant } from '../../service/index.ts';
+import type { Party } from '../../base/fair-share.ts';
+import type { Gateway, Grant } from '../../service/index.ts';
 import type { QueueHub } from '../../service/queue/hub.ts';
 import type { AtomicCommand, CatalogReads, QueueName, Slots } from '../../storage/index.ts';
 import type { queuesPrefix, userDataPrefix } from '../../storage/kv/model/keyspace.ts';
@@ -35,4 +36,11 @@ test("a database's number is no slot", () => {
 test("a slot is no database's number", () => {
   expectTypeOf<DatabaseNumber>().toExtend<WantsDatabase>();
   expectTypeOf<Slot>().not.toExtend<WantsDatabase>();
+});
+
+test('a read cannot be charged without saying to which user', () => {
+  type Payer = First<Gateway['reads']['admit']> | First<Gateway['reads']['add']>;
+  expectTypeOf<Grant>().toExtend<Party>();
+  expectTypeOf<Party>().toExtend<Payer>();
+  expectTypeOf<{ database: DatabaseNumber }>().not.toExtend<Payer>();
 });

@@ -116,6 +116,7 @@ export async function authorizeKeyCall(
     );
   await reads.run({ kind: 'strong' }, deadline, {
     database: grant.database,
+    user: undefined,
     read: () => undefined,
   });
   grant.recheck();

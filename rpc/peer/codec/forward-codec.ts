@@ -14,7 +14,7 @@ import type { ForwardOutcome, Rivalry } from '../../../service/index.ts';
 export type ForwardCommand = {
   readonly term: Term;
   readonly command: Uint8Array;
-  readonly user?: string | undefined;
+  readonly user: string | undefined;
   readonly rivalry?: Rivalry | undefined;
 };
 

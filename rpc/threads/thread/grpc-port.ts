@@ -49,7 +49,7 @@ export async function openGrpcPort(
         isAuthenticated: (head) => ownerOf(head) !== undefined,
         ownerOf: (head, path) =>
           (isAdministration(path) ? admissions.of(head)?.adminOwner : undefined) ??
-          ownerOf(head) ?? { database: 0 },
+          ownerOf(head) ?? { database: 0, user: undefined },
         findRefusal: (head) => admissions.of(head)?.refusal,
         awaitRefusal: async (head) => await link.ask('awaitRefusal', onlyHead(head)),
       },

@@ -78,7 +78,8 @@ export async function openHttpPort(
   const json = new JsonApi({
     clock,
     access: {
-      authorize: ({ identity }) => (identity && admissions.of(identity)?.owner) ?? { database: 0 },
+      authorize: ({ identity }) =>
+        (identity && admissions.of(identity)?.owner) ?? { database: 0, user: undefined },
     },
     services: {
       handlers: calls.handlersOf(methods, { kind: 'json', quotas }),

@@ -44,8 +44,8 @@ export class FakeGateway implements Gateway {
   readonly reads: Gateway['reads'] = {
     admit: () => undefined,
     streamDelayMs: () => 0,
-    addAdmitted: (_database, count) => void (this.readCount += count),
-    add: (_database, count) => void (this.readCount += Math.max(0, count)),
+    addAdmitted: (_party, count) => void (this.readCount += count),
+    add: (_party, count) => void (this.readCount += Math.max(0, count)),
   };
 
   put(key: Uint8Array, value: Value, versionstamp: Uint8Array = stamp(1)): void {

@@ -75,7 +75,7 @@ test('a large write passes, and later ones pay for it, except those that never w
   expect(await later).toBeInstanceOf(RateLimitedError);
   expect(await later).toHaveProperty('message', expect.stringContaining('100 writes per second'));
   expect([gate.rate.refusedCount(1), gate.rate.refusedCount(2)]).toEqual([1, 0]);
-  expect(gate.rate.delayMs(1)).toBe(9010);
+  expect(gate.rate.delayMs({ database: 1 })).toBe(9010);
 });
 
 test('repeats beyond a rate of their own, and the chunks of a blob, count as writes', () => {
@@ -165,10 +165,12 @@ test('busy databases get equal cost in each round, and a quiet one does not wait
 
 test('a read waits for a token within half its time, and other databases do not', async () => {
   const { clock, reads } = open(10);
-  expect(reads.admit(1, 12, Infinity)).toBeUndefined();
-  expect(reads.admit(2, 1e6, Infinity)).toBeUndefined();
-  const hasty = reads.admit(1, 1, clock.monotonic() + 100)?.catch((error: unknown) => error);
-  const patient = reads.admit(1, 1, Infinity)?.then(() => 'admitted');
+  expect(reads.admit({ database: 1 }, 12, Infinity)).toBeUndefined();
+  expect(reads.admit({ database: 2 }, 1e6, Infinity)).toBeUndefined();
+  const hasty = reads
+    .admit({ database: 1 }, 1, clock.monotonic() + 100)
+    ?.catch((error: unknown) => error);
+  const patient = reads.admit({ database: 1 }, 1, Infinity)?.then(() => 'admitted');
   await clock.advance(300);
   expect(await hasty).toBeInstanceOf(RateLimitedError);
   expect(await patient).toBe('admitted');
@@ -176,15 +178,15 @@ test('a read waits for a token within half its time, and other databases do not'
 
 test('a request is refused at once if those ahead of it take the tokens of its whole wait', async () => {
   const { reads } = open(10);
-  reads.add(1, 10);
-  void reads.admit(1, 20, Infinity);
-  await expect(reads.admit(1, 1, Infinity)).rejects.toThrow('10 reads per second');
+  reads.add({ database: 1 }, 10);
+  void reads.admit({ database: 1 }, 20, Infinity);
+  await expect(reads.admit({ database: 1 }, 1, Infinity)).rejects.toThrow('10 reads per second');
 });
 
 test('a debt lasts a minute at most, and ends with the limit', () => {
   const { reads, quota } = open(10);
-  reads.add(1, 1e9);
-  expect(reads.rate.delayMs(1)).toBe(60_100);
+  reads.add({ database: 1 }, 1e9);
+  expect(reads.rate.delayMs({ database: 1 })).toBe(60_100);
   quota.perSecond = 0;
-  expect(reads.admit(1, 1, Infinity)).toBeUndefined();
+  expect(reads.admit({ database: 1 }, 1, Infinity)).toBeUndefined();
 });

@@ -34,8 +34,8 @@ async function ratesOf(...callers: Caller[]): Promise<number[]> {
   const totals = callers.map(() => 0);
   for (let ms = 0; ms < 30_000; ms += 10) {
     for (const [at, { user, cost, gapMs = 1 }] of callers.entries()) {
-      if (ms % gapMs > 0 || rate.delayMs(1, 0, user(ms)) > 0) continue;
-      rate.take(1, cost, user(ms));
+      if (ms % gapMs > 0 || rate.delayMs({ database: 1, user: user(ms) }) > 0) continue;
+      rate.take({ database: 1, user: user(ms) }, cost);
       if (ms >= 10_000) totals[at] = (totals[at] ?? 0) + cost;
     }
     await clock.advance(10);
@@ -68,11 +68,14 @@ test.each<[string, Caller[], number[]]>([
 
 test('only the user waits for a huge read, and for a minute at most', async () => {
   const { clock, reads } = open();
-  reads.add(1, 1e9, 'ada');
-  await expect(reads.admit(1, 1, Infinity, 'ada')).rejects.toThrow('this user is over');
-  for (const user of ['bob', undefined]) expect(reads.admit(1, 1, Infinity, user)).toBeUndefined();
+  reads.add({ database: 1, user: 'ada' }, 1e9);
+  await expect(reads.admit({ database: 1, user: 'ada' }, 1, Infinity)).rejects.toThrow(
+    'this user is over',
+  );
+  for (const user of ['bob', undefined])
+    expect(reads.admit({ database: 1, user }, 1, Infinity)).toBeUndefined();
   await clock.advance(61_000);
-  expect(reads.admit(1, 1, Infinity, 'ada')).toBeUndefined();
+  expect(reads.admit({ database: 1, user: 'ada' }, 1, Infinity)).toBeUndefined();
 });
 
 test("a user's stream waits for that user's debt, but learns of a revocation at once", async () => {
@@ -81,9 +84,9 @@ test("a user's stream waits for that user's debt, but learns of a revocation at 
   const queue = new WaitQueue({ clock, reads, catalog: () => catalog, onTurn: () => undefined });
   const called: string[] = [];
   const wait = (user: string) =>
-    queue.wait(queue.join(1, 0, user), { onCalled: () => called.push(user) });
+    queue.wait(queue.join({ database: 1, user }, 0), { onCalled: () => called.push(user) });
   const calledWithin = async (ms: number) => await clock.advance(ms).then(() => called.splice(0));
-  reads.add(1, 5 * perSecond, 'ada');
+  reads.add({ database: 1, user: 'ada' }, 5 * perSecond);
   for (const user of ['ada', 'bob']) wait(user);
   expect(await calledWithin(2000)).toEqual(['bob']);
   catalog.version += 1;

@@ -15,7 +15,7 @@ function setUp() {
   });
   const calls: string[] = [];
   /** Waits for a turn, and records it under `name`. */
-  const wait = (name: string, waiter = queue.join(0, 20), work = 1) => {
+  const wait = (name: string, waiter = queue.join({ database: 0 }, 20), work = 1) => {
     void queue
       .whenCalled(waiter, work)
       .then((isActive) => calls.push(isActive ? name : `${name} ends`));
@@ -41,7 +41,7 @@ test('a new waiter runs immediately, and again only when it is due', async () =>
 
 test('a waiter that has just read waits out its gap', async () => {
   const { clock, calls, queue, wait } = setUp();
-  const waiter = queue.join(0, 20);
+  const waiter = queue.join({ database: 0 }, 20);
   waiter.lastReadAt = clock.monotonic();
   wait('delayed', waiter);
   await clock.advance(19);
@@ -58,7 +58,7 @@ test('timers are at least 1 ms long on a clock with fractions', async () => {
     waits.push(delayMs);
     return after(delayMs, callback);
   };
-  const waiter = queue.join(0, 20);
+  const waiter = queue.join({ database: 0 }, 20);
   waiter.lastReadAt = clock.monotonic();
   clock.jump(20 - 1e-9);
   wait('delayed', waiter);
@@ -68,7 +68,7 @@ test('timers are at least 1 ms long on a clock with fractions', async () => {
 
 test('only a catalog change makes waiters recheck their access', async () => {
   const { clock, catalog, calls, queue, wait } = setUp();
-  const waiter = queue.join(0, 20);
+  const waiter = queue.join({ database: 0 }, 20);
   waiter.isDue = false;
   waiter.needsAccessCheck = false;
   wait('rechecked', waiter);
@@ -84,7 +84,7 @@ test('only a catalog change makes waiters recheck their access', async () => {
 
 test('heavy work is spread over several turns, in FIFO order', async () => {
   const { clock, calls, queue, turnCount, wait } = setUp();
-  for (const name of ['a', 'b', 'c']) wait(name, queue.join(0, 20), 800);
+  for (const name of ['a', 'b', 'c']) wait(name, queue.join({ database: 0 }, 20), 800);
   await clock.run();
   expect(calls).toEqual(['a', 'b', 'c']);
   expect(turnCount()).toBe(2);
@@ -104,8 +104,8 @@ test('leaving ends one wait, and stopping ends all', async () => {
 
 test("a waiter does not wait for another database's backlog", async () => {
   const { clock, calls, queue, wait } = setUp();
-  for (let count = 0; count < 1000; count += 1) wait('flood', queue.join(1, 0), 128);
-  wait('other', queue.join(2, 0));
+  for (let count = 0; count < 1000; count += 1) wait('flood', queue.join({ database: 1 }, 0), 128);
+  wait('other', queue.join({ database: 2 }, 0));
   await clock.run();
   expect([calls.indexOf('other'), calls.length]).toEqual([2, 1001]);
 });
