@@ -19,7 +19,7 @@ const pathCharactersMax = 256;
 /** Health-check calls that each connection may have outside the server's quota. */
 const probesMax = 4;
 const probeBytesMax = 1024;
-const soleOwner: Party = { database: 0 };
+const soleOwner: Party = { database: 0, user: undefined };
 
 /** How a server treats unauthenticated calls. */
 type AuthPolicy = {

@@ -54,7 +54,7 @@ export class OwnerQuotas {
     }
     const quota =
       user === undefined
-        ? shareOf(this.#pool, this.#ledger.load({ database }, this.#pool.load))
+        ? shareOf(this.#pool, this.#ledger.load({ database, user: undefined }, this.#pool.load))
         : this.#userShareOf({ database, user });
     this.#quotas.set(key, quota);
     return quota;
@@ -62,7 +62,7 @@ export class OwnerQuotas {
 
   #userShareOf(party: Party): Quota {
     const { database } = party;
-    const whole = this.of({ database });
+    const whole = this.of({ database, user: undefined });
     const users =
       this.#usersLoads.get(whole) ?? this.#ledger.load({ usersOf: database }, whole.load);
     this.#usersLoads.set(whole, users);

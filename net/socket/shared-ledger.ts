@@ -146,7 +146,7 @@ class SharedShare extends FairShare {
   }
 
   override add(database: number, amount: number, user?: string): void {
-    const accounts: Account[] = ['all', { database }];
+    const accounts: Account[] = ['all', { database, user: undefined }];
     if (user !== undefined) accounts.push({ usersOf: database }, { database, user });
     for (const account of accounts)
       this.#ledger.add(this.#ledger.columnOf(account) + fields.share, amount);
