@@ -113,7 +113,7 @@ export { deriveNumber } from './kv/groups/history.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
 export { ChangeCursor, type ChangeSource } from './kv/catalog/change-journal.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
-export { firstOwnerOf, type Slots } from './kv/catalog/slots.ts';
+export type { Slots } from './kv/catalog/slots.ts';
 export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
 export type { ChangeRange, CommittedChanges, SlotRange } from './kv/changes/change-range.ts';
 export {

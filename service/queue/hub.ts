@@ -12,7 +12,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { SetMap } from '../../base/set-map.ts';
-import { ChangeCursor, firstOwnerOf } from '../../storage/index.ts';
+import { ChangeCursor } from '../../storage/index.ts';
 import type {
   CatalogReads,
   ChangeSource,
@@ -469,11 +469,10 @@ export class QueueHub {
       for (const [each, link] of waiting)
         if (this.#link === link) this.#acceptWhenCached(each, link);
     };
-    void found
-      .retry({ database: firstOwnerOf(consumer.options.slot), user: undefined }, again)
-      .catch((error: unknown) => {
-        if (!(error instanceof ViewEndedError)) throw error;
-      });
+    const database = this.#deps.catalog().slots.ownerOf(consumer.options.slot);
+    void found.retry({ database, user: undefined }, again).catch((error: unknown) => {
+      if (!(error instanceof ViewEndedError)) throw error;
+    });
   }
 
   #accept(

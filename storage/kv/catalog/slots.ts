@@ -37,7 +37,7 @@ export function firstSlotOf(database: DatabaseNumber): Slot {
 }
 
 /** The inverse of `firstSlotOf`. */
-export function firstOwnerOf(slot: Slot): number {
+function firstOwnerOf(slot: Slot): number {
   return slot;
 }
 

@@ -6,6 +6,7 @@ import { NoLeaderError, OverloadedError } from '../../../api/errors.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import { encodeDelivery, QueueChanges } from '../../../storage/index.ts';
 import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
+import { Miss } from '../../../storage/kv/read/cold-reads.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -46,6 +47,7 @@ let arrive: (upTo: number) => void;
 let hub: QueueHub;
 let catalog: ChangeJournal;
 let holds: () => boolean;
+let attempt: (read: () => unknown) => unknown;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -54,6 +56,7 @@ beforeEach(() => {
   changes = new QueueChanges();
   applied = 100;
   holds = () => true;
+  attempt = (read) => read();
   catalog = Object.assign(new ChangeJournal(), {
     slots: { ownerOf: (slot) => (slot === 7 ? 3 : slot) },
   });
@@ -64,7 +67,7 @@ beforeEach(() => {
         get appliedIndex() {
           return asLogIndex(applied);
         },
-        attempt: (read) => read(),
+        attempt: (read) => attempt(read),
         clusterVersion: 2,
         mustAwaitReclaim: () => false,
         findBlob: () => undefined,
@@ -308,6 +311,18 @@ test("a change of a replaced database wakes the consumers of that database's slo
   expect([...hub.databases]).toEqual([3]);
   hub.end(consumer, false);
   expect([...hub.databases]).toEqual([]);
+});
+
+test("a hand-out waits for the disk in the turns of its database, not of its slot's number", () => {
+  const consumer = hub.begin({ ...options, slot: 7 });
+  const charged: number[] = [];
+  const miss = new Miss(
+    () => true,
+    async ({ database }) => void charged.push(database),
+  );
+  attempt = () => miss;
+  handOut(consumer.id, deliveries.slice(0, 1));
+  expect(charged).toEqual([3]);
 });
 
 test('a message whose record is damaged reaches its consumer after the repair', async () => {
