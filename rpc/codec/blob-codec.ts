@@ -1,5 +1,5 @@
 /** The messages of the blob calls. The decoders throw `InvalidRequestError`. */
-import type { LogIndex } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/kv.ts';
 import { versionstampAt } from '../../api/model/index.ts';
 import type { BlobCommand } from '../../storage/index.ts';
@@ -16,7 +16,10 @@ export type ReadBlobCall =
   | { readonly key: Uint8Array; readonly readOptions: ReadConsistency }
   | { readonly cursor: BlobCursor };
 
-export function decodeWriteBlob(request: wire.WriteBlobRequest, database: number): BlobCommand {
+export function decodeWriteBlob(
+  request: wire.WriteBlobRequest,
+  database: DatabaseNumber,
+): BlobCommand {
   const { blob, chunk, data } = request;
   requireWithin(
     chunk < limits.blobChunksMax,

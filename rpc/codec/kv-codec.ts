@@ -11,7 +11,7 @@ import {
   versionstampAt,
 } from '../../api/model/index.ts';
 import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
-import type { LogIndex, WallMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, WallMs } from '../../base/brand.ts';
 import { indexNamedBy } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import {
@@ -126,7 +126,7 @@ export function encodeDetailedEntry(
  */
 export function decodeAtomicRequest(
   message: wire.AtomicRequest,
-  { database, now }: { readonly database: number; readonly now: WallMs },
+  { database, now }: { readonly database: DatabaseNumber; readonly now: WallMs },
 ): AtomicCommand {
   const { mutations: wireMutations } = message;
   const after = decodePredecessors(message);

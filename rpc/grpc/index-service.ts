@@ -10,7 +10,7 @@ import {
 } from '../../api/model/index.ts';
 import type { IndexDefinition, IndexStatus } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import { pause, type Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { indexRefusals } from '../../base/pinned-messages.ts';
@@ -201,7 +201,11 @@ function readDefinition({ selection, ...request }: wire.CreateIndexRequest): Ind
 }
 
 /** Y-7. Apply cannot iterate, so an entry that is written after this read fails the build instead. */
-async function requireUnusedName(view: ReadView, database: number, name: string): Promise<void> {
+async function requireUnusedName(
+  view: ReadView,
+  database: DatabaseNumber,
+  name: string,
+): Promise<void> {
   const start = encodeKey([name]);
   const end = Uint8Array.of(...start, 0xff);
   const scan = view.scan({ database, start, end, reverse: false, headsOnly: true });

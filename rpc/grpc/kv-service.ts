@@ -1,5 +1,5 @@
 /** Gets, lists, writes and sessions. service/kv/local-reads.ts decides when a read may be served. */
-import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { InvariantError } from '../../base/invariant.ts';
@@ -408,7 +408,7 @@ function cachedEncodingOf(call: ListCall): ListEncoding | undefined {
 /** Returns the whole list if it is in memory and fits one message. */
 function findList(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   call: ListCall,
 ): { readonly list: EncodedList; readonly appliedIndex: LogIndex } | undefined {
   const encoding = cachedEncodingOf(call);
@@ -426,7 +426,7 @@ function findList(
 async function* listChunks(
   view: Scannable,
   listing: {
-    readonly database: number;
+    readonly database: DatabaseNumber;
     readonly user: string | undefined;
     readonly call: ListCall;
     readonly readAt: ReadAt;

@@ -4,7 +4,7 @@
  */
 import { encodingOf, validateKey } from '../../api/model/index.ts';
 import type { Check, Enqueue, Mutation, Value } from '../../api/model/index.ts';
-import type { WallMs } from '../../base/brand.ts';
+import type { DatabaseNumber, WallMs } from '../../base/brand.ts';
 import type { AtomicCommand } from '../../storage/index.ts';
 import {
   InvalidRequestError,
@@ -40,7 +40,7 @@ const kindByType: Readonly<
 /** `now` bounds the deadlines of enqueues. */
 export function decodeAtomicCommand(
   bytes: Uint8Array,
-  { database, now }: { readonly database: number; readonly now: WallMs },
+  { database, now }: { readonly database: DatabaseNumber; readonly now: WallMs },
 ): AtomicCommand {
   const write = decodeAtomicWrite(bytes);
   const checks = write.checks.map(toCheck);

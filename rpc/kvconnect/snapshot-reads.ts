@@ -7,7 +7,7 @@
  * once to stream it at the client's pace.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare, type Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -299,7 +299,7 @@ function decodeRanges(body: Uint8Array): readonly WireRange[] {
 /** Serves ranges that are empty or need only a lookup of their start key; undefined if any range needs a scan. */
 function findPoints(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   ranges: readonly WireRange[],
 ): readonly (FoundEntry | undefined)[] | undefined {
   const found: (FoundEntry | undefined)[] = [];
@@ -323,7 +323,7 @@ function findPoints(
 /** Returns undefined unless all ranges are in memory. */
 function findLists(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   ranges: readonly WireRange[],
 ): readonly EncodedList[] | undefined {
   const lists: EncodedList[] = [];
@@ -353,7 +353,7 @@ function isKeyOrNext({ start, end, limit, reverse }: WireRange): boolean {
 
 async function* chunksOf(
   view: ReadView,
-  database: number,
+  database: DatabaseNumber,
   { start, end, reverse, limit }: WireRange,
 ): AsyncGenerator<readonly ListedEntry[], void, undefined> {
   const scan: RangeScan = view.scan({ database, start, end, reverse, encoding: rangeEncoding });

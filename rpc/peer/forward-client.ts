@@ -6,7 +6,7 @@
  * stream ended between sending and the response. No command is sent twice.
  */
 import { Backoff } from '../../base/backoff.ts';
-import type { NodeId } from '../../base/brand.ts';
+import type { DatabaseNumber, NodeId } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { KvorumError } from '../../base/errors.ts';
@@ -126,7 +126,7 @@ export class ForwardClient {
 type Settle = (outcome: ForwardOutcome) => void;
 
 type Sender = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly user: string | undefined;
   readonly settle: Settle;
 };

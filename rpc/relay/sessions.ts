@@ -6,7 +6,7 @@
  */
 import { kvMethods, limits, NoLeaderError } from '../../api/index.ts';
 import type { SessionRequest } from '../../api/model/index.ts';
-import { asMonotonicMs } from '../../base/brand.ts';
+import { asMonotonicMs, type DatabaseNumber } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import type { CallFailure, ServerCall } from '../../net/index.ts';
@@ -23,7 +23,7 @@ const { response } = kvMethods.OpenSession;
 /** The owner's end. A session grants nothing, since each commit is authorized. */
 export async function serveOpenSession(
   call: ServerCall,
-  database: number,
+  database: DatabaseNumber,
   { clock, gateway }: Pick<RelayDeps, 'clock' | 'gateway'>,
 ): Promise<void> {
   const deadline = asMonotonicMs(clock.monotonic() + limits.defaultDeadlineMs);
@@ -43,7 +43,7 @@ export async function serveOpenSession(
 type SessionsDeps = {
   readonly clock: Clock;
   /** Calls `openSessionPath`. */
-  readonly open: (database: number, outcomes: Outcomes) => void;
+  readonly open: (database: DatabaseNumber, outcomes: Outcomes) => void;
 };
 
 /** Those of one connection. */
@@ -56,7 +56,7 @@ export class Sessions {
   }
 
   /** Returns a session with room for a commit, which may still be opening; undefined at the limit. */
-  find(database: number): Session | undefined {
+  find(database: DatabaseNumber): Session | undefined {
     const known = this.#byDatabase.get(database)?.find(({ hasRoom }) => hasRoom);
     if (known !== undefined) return known;
     const others = this.#usableOf(database);
@@ -79,7 +79,7 @@ export class Sessions {
     this.#byDatabase.clear();
   }
 
-  #usableOf(database: number): Session[] {
+  #usableOf(database: DatabaseNumber): Session[] {
     return this.#byDatabase.get(database)?.filter(({ isUsable }) => isUsable) ?? [];
   }
 }

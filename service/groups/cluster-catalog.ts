@@ -9,7 +9,7 @@ import {
   GroupUnavailableError,
 } from '../../api/index.ts';
 import type { LoadCommand, LoadPlace, Replacement } from '../../api/model/index.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { dataReplaced } from '../../base/pinned-messages.ts';
 import { notJoinedError } from './routing.ts';
@@ -43,7 +43,7 @@ export class ClusterCatalog {
   }
 
   /** The group is empty in a cluster of one. */
-  placeOf(database: number): { readonly group: string; readonly region: string } {
+  placeOf(database: DatabaseNumber): { readonly group: string; readonly region: string } {
     const context = this.#context;
     const { group, region } = context.directory.locationOf(database);
     return {
@@ -269,7 +269,11 @@ export class ClusterCatalog {
   }
 
   /** Returns true if no group owns the database, and `group` will claim the database in a swap (Z-20). */
-  async #assignIfLost(database: number, group: string, deadline: MonotonicMs): Promise<boolean> {
+  async #assignIfLost(
+    database: DatabaseNumber,
+    group: string,
+    deadline: MonotonicMs,
+  ): Promise<boolean> {
     const { directory, groups } = this.#context;
     const { group: present, target } = directory.locationOf(database);
     if (groups.some(({ number }) => number === target)) return false;
@@ -280,7 +284,7 @@ export class ClusterCatalog {
     return (await this.administer({ assign: { database, group } }, deadline)).outcome === 'done';
   }
 
-  #ownerOf(database: number): number {
+  #ownerOf(database: DatabaseNumber): number {
     const found = this.#routing.locate(database);
     return found.kind === 'elsewhere' ? found.group.number : this.#context.directory.ownNumber;
   }

@@ -6,7 +6,12 @@ import {
   OutcomeUnknownError,
   UpgradeRequiredError,
 } from '../../api/index.ts';
-import { asMonotonicMs, type MonotonicMs, type Term } from '../../base/brand.ts';
+import {
+  asMonotonicMs,
+  type DatabaseNumber,
+  type MonotonicMs,
+  type Term,
+} from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { regionOf } from '../../base/region.ts';
@@ -206,7 +211,7 @@ export class GroupContext {
     return this.directory.groups.get(number)?.name ?? 'g1';
   }
 
-  nameOfDatabase(database: number): string {
+  nameOfDatabase(database: DatabaseNumber): string {
     return database === 0
       ? 'default'
       : (this.deps.machine.catalog.find(database)?.name ?? `#${database}`);
@@ -282,7 +287,7 @@ export class GroupContext {
     return await this.deps.machine.fetchStored(key);
   };
 
-  recordsOf(database: number): DatabaseRecords {
+  recordsOf(database: DatabaseNumber): DatabaseRecords {
     const { machine } = this.deps;
     return new DatabaseRecords(machine.catalog.slots.addressOf(database), () =>
       machine.sessionsOf(database),

@@ -6,7 +6,7 @@ import {
   NoLeaderError,
 } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import type { Term } from '../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../base/brand.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { changeCommitted } from '../../base/pinned-messages.ts';
 import {
@@ -178,7 +178,7 @@ export class DatabaseAdmin {
   }
 
   /** Without rules, a move waits for the target's upgrade, and a forced move may go to any group. */
-  async #requireRuleSupport(database: number, number: number): Promise<void> {
+  async #requireRuleSupport(database: DatabaseNumber, number: number): Promise<void> {
     const context = this.#context;
     if (!context.deps.machine.catalog.issuersOf(database).some(({ rules }) => rules)) return;
     const version = await this.#links.versionOf(number, context.deadlineIn(surveyMsMax));

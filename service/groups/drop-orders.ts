@@ -1,6 +1,6 @@
 /** A group deletes a database only on an order. If the directory merely lacks a database, the group has it listed again (Z-15). */
 import { GroupConflictError } from '../../api/index.ts';
-import type { Term } from '../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../base/brand.ts';
 import {
   databaseKey,
   databasesPrefix,
@@ -52,7 +52,7 @@ export async function requireDropOrders(
 async function relist(
   context: GroupContext,
   links: GroupLinks,
-  database: number,
+  database: DatabaseNumber,
   stored: string,
 ): Promise<boolean> {
   const records = toStoredRecords(

@@ -1,5 +1,5 @@
 /** A node's part in a cluster of several Raft groups. Until groups are used, it runs no task. */
-import type { Term } from '../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import type { RunningTask, TaskName } from '../../base/scheduler.ts';
 import type { DirectoryReads, groupWire as wire } from '../../storage/index.ts';
@@ -77,7 +77,7 @@ export class Groups {
     });
 
   /** True while the database's writes must wait: they outrun its move, or the database may have left this group. */
-  holdsWrites(database: number): boolean {
+  holdsWrites(database: DatabaseNumber): boolean {
     return this.#checkIn.holdsWrites || this.#mover.holdsWrites(database);
   }
 

@@ -1,7 +1,7 @@
 /** The leader's work on moves. Each database has its own worker, so one that waits for a group delays no other. */
 import { GroupConflictError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import { asSlot, type Slot, type Term } from '../../base/brand.ts';
+import { asSlot, type DatabaseNumber, type Slot, type Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
 import { Attempt, batchBytesMax, mayPass, stepMsMax } from './attempt.ts';
@@ -67,7 +67,7 @@ export class Mover {
     return this.#workers.size;
   }
 
-  holdsWrites(database: number): boolean {
+  holdsWrites(database: DatabaseNumber): boolean {
     const { directory } = this.#context;
     return (
       this.#senders.get(database)?.holdsWrites === true ||
@@ -75,7 +75,7 @@ export class Mover {
     );
   }
 
-  progressOf(database: number): wire.IMoveProgress {
+  progressOf(database: DatabaseNumber): wire.IMoveProgress {
     const { state } = this.#context.directory.ownershipOf(database);
     const idlePhase = state === 'sealed' || state === 'departed' ? 'switching' : 'waiting';
     const sender = this.#senders.get(database);
@@ -120,7 +120,7 @@ export class Mover {
     for (const database of this.#failures.keys())
       if (!nextSteps.has(database)) this.#failures.delete(database);
     // Databases take turns: an interrupted move comes first, and the one that has failed last comes last.
-    const turnOf = (database: number): number =>
+    const turnOf = (database: DatabaseNumber): number =>
       this.#failures.get(database)?.retryAt ?? (this.#hasLeft(database) ? -1 : 0);
     for (const [database, nextStep] of [...nextSteps].toSorted(
       ([a], [b]) => turnOf(a) - turnOf(b),
@@ -139,11 +139,11 @@ export class Mover {
     return nextSteps.size > 0 ? retryMs : askMsMax;
   }
 
-  #hasLeft(database: number): boolean {
+  #hasLeft(database: DatabaseNumber): boolean {
     return this.#context.directory.ownershipOf(database).state === 'leaving';
   }
 
-  #mayResume(database: number): boolean {
+  #mayResume(database: DatabaseNumber): boolean {
     const { directory, deps } = this.#context;
     return (
       this.#hasLeft(database) &&
@@ -161,7 +161,11 @@ export class Mover {
     );
   }
 
-  async #work(term: Term, database: number, nextStep: Exclude<NextStep, 'missing'>): Promise<void> {
+  async #work(
+    term: Term,
+    database: DatabaseNumber,
+    nextStep: Exclude<NextStep, 'missing'>,
+  ): Promise<void> {
     const context = this.#context;
     const before = context.directory.changeCount;
     try {
@@ -177,7 +181,7 @@ export class Mover {
     if (context.directory.changeCount !== before) this.#onIdle();
   }
 
-  #recordFailure(database: number, nextStep: NextStep, error: unknown): void {
+  #recordFailure(database: DatabaseNumber, nextStep: NextStep, error: unknown): void {
     const problem = reasonOf(error);
     const { epoch } = this.#context.directory.ownershipOf(database);
     const { clock, logger } = this.#context.deps;
@@ -202,7 +206,7 @@ export class Mover {
 
   async #perform(
     term: Term,
-    database: number,
+    database: DatabaseNumber,
     nextStep: Exclude<NextStep, 'missing'>,
   ): Promise<void> {
     const context = this.#context;
@@ -266,7 +270,7 @@ export class Mover {
     }
   }
 
-  #isCalledOff(database: number, nextStep: NextStep): boolean {
+  #isCalledOff(database: DatabaseNumber, nextStep: NextStep): boolean {
     return nextStep === 'send' && this.#context.directory.locationOf(database).isCancelled;
   }
 
@@ -327,7 +331,7 @@ export class Mover {
   }
 
   /** Returns the group's cluster version. */
-  async #requireFit(group: wire.Group, database: number): Promise<number> {
+  async #requireFit(group: wire.Group, database: DatabaseNumber): Promise<number> {
     const context = this.#context;
     const { usage, disk } = context.deps;
     const target = await surveyGroup(context, this.#links, group, {
@@ -344,7 +348,10 @@ export class Mover {
     return clusterVersionOf(target);
   }
 
-  async #clear(database: number, commit: (step: wire.IMoveStep) => Promise<void>): Promise<void> {
+  async #clear(
+    database: DatabaseNumber,
+    commit: (step: wire.IMoveStep) => Promise<void>,
+  ): Promise<void> {
     const context = this.#context;
     const { limits, clock } = context.deps;
     const records = context.recordsOf(database);

@@ -1,7 +1,7 @@
 /** What the target's leader does for the sender of a database. It keeps nothing in memory, so the next one can go on. */
 import { GroupConflictError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
-import { asSlot, type Term } from '../../base/brand.ts';
+import { asSlot, type DatabaseNumber, type Term } from '../../base/brand.ts';
 import {
   acquiredIn,
   decodeMessage,
@@ -83,7 +83,7 @@ function requirePlaceForBlobs(context: GroupContext, step: wire.MoveStep): void 
     );
 }
 
-export function inspect(context: GroupContext, database: number): wire.IInspection {
+export function inspect(context: GroupContext, database: DatabaseNumber): wire.IInspection {
   const { catalog } = context.deps.machine;
   const held = catalog.directory.ownershipOf(database);
   return {

@@ -1,6 +1,6 @@
 /** Joins groups that were restored, recovered, put back or removed into one cluster again, on the first group's leader. */
 import { GroupConflictError } from '../../api/index.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import { withFacts } from '../../base/errors.ts';
 import { followsAnother, stopAdvice } from '../../base/pinned-messages.ts';
 import { generationOf, hasWritten, type groupWire as wire } from '../../storage/index.ts';
@@ -182,7 +182,7 @@ export class Reconnection {
     const { version, changeCount } = directory;
     const ask = async (group: number, request: wire.IGroupRequest): Promise<wire.GroupResponse> =>
       await this.#links.call(group, request, deadline);
-    const owns = async (group: number | undefined, database: number): Promise<boolean> =>
+    const owns = async (group: number | undefined, database: DatabaseNumber): Promise<boolean> =>
       groups.some(({ number }) => number === group) &&
       (await ask(group ?? 0, { inspect: database })).inspection?.isOwner === true;
     const doubts = await Promise.all([

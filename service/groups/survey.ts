@@ -1,5 +1,5 @@
 /** Asks every group for its report, and describes the cluster from them. Any node can. */
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import type { GroupsOverview } from '../../api/index.ts';
 import { awaitsRestore, type groupWire as wire } from '../../storage/index.ts';
@@ -139,11 +139,11 @@ export function describeGroups(
   const arrival = asked && arrivalOf(survey, asked);
   const byNumber = new Map(groups.map((group) => [group.number, group]));
   const balancerOn = groups[0]?.isBalancerOff !== true;
-  const namesOf = (found: readonly { readonly database: number }[]): string[] =>
+  const namesOf = (found: readonly { readonly database: DatabaseNumber }[]): string[] =>
     found.map(({ database }) => context.nameOfDatabase(database)).toSorted();
   const ownerless = findOwnerless(survey).map((each) => context.directory.locationOf(each));
   const named = (
-    database: number,
+    database: DatabaseNumber,
     from: number,
     to: number,
   ): Record<'database' | 'from' | 'to', string> => ({

@@ -3,7 +3,7 @@
  * check to forget. Methods throw, or reject with, a `KvorumError`.
  */
 import type { IndexStatus } from '../../api/model/index.ts';
-import type { LogIndex, MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { ClientCommand, CommandResult } from '../../storage/index.ts';
 import type { Grant } from '../ports/access.ts';
 import type {
@@ -29,7 +29,7 @@ export type HandlerGateway = Omit<Gateway, 'write' | 'state'> & {
   >;
 };
 
-export type DataCommand = ClientCommand & { readonly database: number };
+export type DataCommand = ClientCommand & { readonly database: DatabaseNumber };
 type Served<T> = WithStaleness<T> | Promise<WithStaleness<T>>;
 
 /** What a narrowed token may write besides commits. These commands name no key. */

@@ -4,7 +4,7 @@
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import { microtask } from '../../base/real-time.ts';
-import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { CoreEvent, Entry, ProposalOutcome, RaftNode, ReadTicket } from '../../raft/index.ts';
@@ -81,9 +81,9 @@ export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward'
   /** Returns why this node is not ready, unless it only lacks a leader. */
   readonly readObstacle?: () => string | undefined;
   /** Returns true if the database must leave the remaining disk space to the others. */
-  readonly crowdsDisk?: (database: number) => boolean;
+  readonly crowdsDisk?: (database: DatabaseNumber) => boolean;
   /** Returns true while the database's writes outrun its move. */
-  readonly holdsWrites?: (database: number) => boolean;
+  readonly holdsWrites?: (database: DatabaseNumber) => boolean;
 };
 
 export class RequestGateway implements Gateway {
@@ -185,7 +185,7 @@ export class RequestGateway implements Gateway {
   }
 
   /** The requests that this node has refused for a limit on rate. */
-  refusedCount(database: number): number {
+  refusedCount(database: DatabaseNumber): number {
     return this.reads.rate.refusedCount(database) + this.#gate.rate.refusedCount(database);
   }
 
@@ -362,7 +362,11 @@ export class RequestGateway implements Gateway {
     return this.#leads ? this.#gate.weigh(command, user) : undefined;
   }
 
-  #submit(command: ClientCommand, database: number, times: RequestTimes): Promise<CommandResult> {
+  #submit(
+    command: ClientCommand,
+    database: DatabaseNumber,
+    times: RequestTimes,
+  ): Promise<CommandResult> {
     if (command.kind !== 'atomic' || command.idempotency === undefined)
       return this.#sets.of(database, times.user).write(command, times);
     const { key, deadlineMs } = command.idempotency;

@@ -4,7 +4,7 @@
  */
 import { limits, OverloadedError, ViewNotFoundError } from '../../api/index.ts';
 import { identityOfIndex } from '../../api/model/index.ts';
-import type { LogIndex } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { FairShare, partyKeyOf, type Party } from '../../base/fair-share.ts';
 import { ViewEndedError, type ReadView } from '../../storage/index.ts';
@@ -161,7 +161,7 @@ function letGo(kept: Kept): void {
 }
 
 /** Throws `ViewEndedError`. */
-function describeIndexes(view: ReadView, database: number): string {
+function describeIndexes(view: ReadView, database: DatabaseNumber): string {
   return view
     .indexesOf(database)
     .map((index) => `${identityOfIndex(index)} ${index.state}`)

@@ -10,7 +10,7 @@
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
-import type { LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
@@ -97,7 +97,7 @@ export type PendingWritesDeps = {
       readonly user: string | undefined;
       readonly rivalry?: Rivalry | undefined;
     },
-    database: number,
+    database: DatabaseNumber,
   ) => Promise<ForwardOutcome>;
   /** Returns true once this node has been removed (M-11), after which no leader responds to it. */
   readonly isRemoved: () => boolean;

@@ -1,5 +1,5 @@
 /** Reads several keys from one state, within the response size limit. */
-import type { LogIndex } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex } from '../../base/brand.ts';
 import { fetchesAtOnceMax, type StoredEntry } from '../../storage/index.ts';
 import { AnswerTooLargeError, limits } from '../../api/index.ts';
 import type { KeyReads } from '../ports/gateway.ts';
@@ -18,7 +18,7 @@ export type FoundKeys = {
 /** Synchronous, so all keys come from one state. Throws `AnswerTooLargeError` as soon as it passes the limit. */
 export function readKeys(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   keys: readonly Uint8Array[],
 ): FoundKeys {
   let bytes = 0;
@@ -33,7 +33,7 @@ export function readKeys(
 /** Like `readKeys`, in a view. `onBytes` gets the size so far, and may throw. */
 export async function readKeysIn(
   { view, appliedIndex }: LentView,
-  database: number,
+  database: DatabaseNumber,
   keys: readonly Uint8Array[],
   onBytes: (bytes: number) => void,
 ): Promise<FoundKeys> {

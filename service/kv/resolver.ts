@@ -6,7 +6,7 @@
  * present end. If doubt remains, the next round holds back the database's later commands, and so ends the doubt (A-5).
  */
 import { limits } from '../../api/index.ts';
-import type { Term } from '../../base/brand.ts';
+import type { DatabaseNumber, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
@@ -229,7 +229,7 @@ export class Resolver {
     return true;
   }
 
-  #isInDoubt(database: number, ranges: readonly TrackedRange[]): boolean {
+  #isInDoubt(database: DatabaseNumber, ranges: readonly TrackedRange[]): boolean {
     if (this.#rounds.get(database)?.held !== undefined) return true;
     const ahead = this.#deps.node().commandsAhead();
     return (
@@ -250,7 +250,7 @@ export class Resolver {
     commit.events?.onOrdered?.();
   }
 
-  async #beginRound(database: number, commits: Commit[]): Promise<void> {
+  async #beginRound(database: DatabaseNumber, commits: Commit[]): Promise<void> {
     const holds = commits.some(({ hasWaitedWholeRound }) => hasWaitedWholeRound);
     const round: Round = { end: Infinity, commits, held: holds ? [] : undefined };
     for (const commit of commits) commit.hasWaitedWholeRound = true;
@@ -260,7 +260,7 @@ export class Resolver {
     this.onApplied();
   }
 
-  #endRound(database: number, { commits, held }: Round): void {
+  #endRound(database: DatabaseNumber, { commits, held }: Round): void {
     this.#rounds.delete(database);
     const waiting: Commit[] = [];
     for (const commit of commits) {

@@ -19,7 +19,6 @@ type Batch = {
 
 export class AckBatcher {
   readonly #clock: Clock;
-  /** By database. */
   readonly #open = new Map<Slot, Batch>();
 
   constructor(clock: Clock) {

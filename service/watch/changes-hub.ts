@@ -15,7 +15,7 @@
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
  * repeat nor miss a commit.
  */
-import { asLogIndex, type LogIndex } from '../../base/brand.ts';
+import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type {
@@ -63,7 +63,7 @@ export type ChangesHubDeps = {
 };
 
 type Reader = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly waiter: Waiter;
   /** The last that had its database's data, for the stamps in its events. */
   slots: CatalogReads['slots'];
@@ -113,7 +113,7 @@ export class ChangesHub implements ChangesPort {
     return this.#queue.size;
   }
 
-  readerCountOf(database: number): number {
+  readerCountOf(database: DatabaseNumber): number {
     return this.#readers.heldBy(database);
   }
 
@@ -312,7 +312,7 @@ export class ChangesHub implements ChangesPort {
     return found;
   }
 
-  #resync(reason: ResyncReason, database: number, from?: LogIndex): ChangeStreamEvent {
+  #resync(reason: ResyncReason, database: DatabaseNumber, from?: LogIndex): ChangeStreamEvent {
     const { oldest, newest } = this.#requireChangeLog(database);
     const { slots } = this.#deps.catalog();
     const first = Math.max(oldest, slots.knownFrom(database));
@@ -359,7 +359,7 @@ export class ChangesHub implements ChangesPort {
     );
   }
 
-  #requireChangeLog(database: number): ChangeReads {
+  #requireChangeLog(database: DatabaseNumber): ChangeReads {
     const { gateway, changes } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();

@@ -6,7 +6,7 @@
  * highest leader timestamp applied so far (N-2). Checkpoint timing affects what is durable, never what is visible.
  */
 import { featureVersions } from '../../api/model/index.ts';
-import type { LogIndex, Term, WallMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import { readThreads } from '../../base/read-threads.ts';
@@ -329,7 +329,7 @@ export class AppliedState {
   }
 
   /** Returns a user key's entry unless it has expired by log time. Blocks for one lookup, or two in an index. */
-  get(database: number, key: Uint8Array): StoredEntry | undefined {
+  get(database: DatabaseNumber, key: Uint8Array): StoredEntry | undefined {
     const slot = this.executor.catalog.slots.of(database);
     const dataKey = userDataPrefix(slot) + textOfBytes(key);
     const index = this.executor.indexes.set.findByKey(dataKey);

@@ -6,7 +6,7 @@ import type { KeyPart, Mutation } from '../../../api/model/index.ts';
 import { defaultDatabaseName } from '../../../storage/index.ts';
 import type { CatalogReads, AtomicCommand } from '../../../storage/index.ts';
 import { kvMethods } from '../../../api/index.ts';
-import type { WallMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, WallMs } from '../../../base/brand.ts';
 import { isBytes } from '../../../base/realms.ts';
 import { decodeAtomicRequest } from '../../codec/kv-codec.ts';
 import { decodeRequest } from '../../codec/messages.ts';
@@ -65,7 +65,12 @@ export class CallAudit {
   }
 
   /** Records that a token without the right to write was refused, if its request is valid and deletes a range. */
-  recordReadOnlyWrite(caller: Caller, bytes: Uint8Array, database: number, now: WallMs): void {
+  recordReadOnlyWrite(
+    caller: Caller,
+    bytes: Uint8Array,
+    database: DatabaseNumber,
+    now: WallMs,
+  ): void {
     try {
       const command = decodeAtomicRequest(decodeRequest(kvMethods.Atomic, bytes), {
         database,
@@ -105,7 +110,7 @@ export class CallAudit {
     };
   }
 
-  #nameOf(database: number): string | undefined {
+  #nameOf(database: DatabaseNumber): string | undefined {
     return database === 0 ? defaultDatabaseName : this.#deps.catalog().find(database)?.name;
   }
 }

@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
-import type { ClusterId, MonotonicMs } from '../../../base/brand.ts';
+import type { ClusterId, DatabaseNumber, MonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { assertNever, InvariantError, invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../base/random.ts';
@@ -81,10 +81,10 @@ export type CatalogServiceDeps = {
 
 /** What this node knows of each database, by its number. */
 type DatabaseUsage = {
-  usageOf(database: number): Usage;
-  quotaOf(database: number): Quota;
+  usageOf(database: DatabaseNumber): Usage;
+  quotaOf(database: DatabaseNumber): Quota;
   /** True if it has a limit on size, which the leader has yet to measure. */
-  awaitsFirstSize(database: number): boolean;
+  awaitsFirstSize(database: DatabaseNumber): boolean;
   /** Resolves when the sizes that have changed are measured, or after `waitMs`. */
   refresh(databases: readonly number[], waitMs: number): Promise<void>;
 };
@@ -277,7 +277,10 @@ export class CatalogService {
   }
 
   /** A new limit on size holds only once the leader has measured the database. The command is applied, so this never fails. */
-  async #whenEnforced(database: number, deadline: MonotonicMs): Promise<wire.ISetQuotaResponse> {
+  async #whenEnforced(
+    database: DatabaseNumber,
+    deadline: MonotonicMs,
+  ): Promise<wire.ISetQuotaResponse> {
     const { gateway, clock, usage } = this.#deps;
     const until = { deadline: asMonotonicMs(clock.monotonic() + this.#measureMs(deadline)) };
     while (usage?.awaitsFirstSize(database) === true && clock.monotonic() < until.deadline) {
@@ -315,7 +318,7 @@ export class CatalogService {
       usage && groups?.measureElsewhere(numbers, waitMs),
       usage?.refresh(numbers, waitMs),
     ]);
-    const usageOf = (database: number): Pick<wire.IDatabase, 'usage' | 'quota'> => {
+    const usageOf = (database: DatabaseNumber): Pick<wire.IDatabase, 'usage' | 'quota'> => {
       if (usage !== undefined && this.#deps.catalog().directory.serves(database))
         return { usage: encodeUsage(usage.usageOf(database)), quota: usage.quotaOf(database) };
       const remote = measured.find((each) => each.database === database);

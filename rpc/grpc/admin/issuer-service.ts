@@ -16,7 +16,7 @@ import {
 } from '../../../api/model/index.ts';
 import { whereToJson } from '../../../api/tagged-json/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
-import type { MonotonicMs } from '../../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../../base/brand.ts';
 import { reasonOf } from '../../../base/errors.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
 import { keysTooLarge, type Grant } from '../../../service/index.ts';
@@ -134,7 +134,7 @@ export class IssuerService {
   }
 
   /** Returns true if an issuer of the database has rules, as far as this node knows. */
-  haveRules(database: number): boolean {
+  haveRules(database: DatabaseNumber): boolean {
     return this.#deps
       .catalog()
       .issuersOf(database)

@@ -1,9 +1,9 @@
 /**
  * Uploaded blobs in key space `b`. Values are decimal numbers, except for a chunk's bytes.
  *
- *     bb  id                  state database bytes chunkCount chunkEnd removeAt
+ *     bb  id                  state slot bytes chunkCount chunkEnd removeAt
  *     bc  id, chunk number    the chunk
- *     bo  database, user key  the id of the blob that the key owns
+ *     bo  slot, user key      the id of the blob that the key owns
  *     bt  removeAt, id        empty: a timer, for every blob that no key owns
  *
  * An id is unique only within its database. If a move brings a blob to a group where another database uses its id, the

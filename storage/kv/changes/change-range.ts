@@ -16,7 +16,7 @@ export type ChangeRange = {
   readonly end: Uint8Array;
 };
 
-/** Likewise in one slot. */
+/** A range of encoded keys in one slot. */
 export type SlotRange = Omit<ChangeRange, 'database'> & { readonly slot: Slot };
 
 /** The state of a key after a commit. */

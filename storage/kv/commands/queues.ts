@@ -1,4 +1,4 @@
-import { asSlot } from '../../../base/brand.ts';
+import { asSlot, type DatabaseNumber } from '../../../base/brand.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
 import { joinWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -101,14 +101,14 @@ function apply(command: AnyQueueCommand, at: ApplyPosition, state: Executor): Ef
   return { result, writes: joinWrites(state.track(writes, at.now), pointers?.writes) };
 }
 
-function spaceOf(database: number, state: Executor): DeadLetterSpace | undefined {
+function spaceOf(database: DatabaseNumber, state: Executor): DeadLetterSpace | undefined {
   if (!state.hasFullQuotas) return undefined;
   return new DeadLetterSpace(state.findSizeRefusal(database), state.usage.freeBytesOf(database));
 }
 
 /** A rejected message may fall to its `keysIfUndelivered`, which never change. */
 function touchesOfRejections(
-  database: number,
+  database: DatabaseNumber,
   deliveries: readonly Uint8Array[],
   { find, catalog }: EarlierState,
 ): Touches {

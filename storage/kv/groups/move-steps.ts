@@ -8,7 +8,7 @@
  *     notFound   the attempt is over
  */
 import { firstSlotOf } from '../catalog/slots.ts';
-import { asSlot, type Slot } from '../../../base/brand.ts';
+import { asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/groups.ts';
@@ -88,7 +88,7 @@ function afterCatchUp(at: ApplyPosition, state: Executor, acquire: () => Effects
 }
 
 class Move {
-  readonly #database: number;
+  readonly #database: DatabaseNumber;
   readonly #epoch: number;
   readonly #held: Ownership;
   readonly #at: ApplyPosition;

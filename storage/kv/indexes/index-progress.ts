@@ -2,7 +2,7 @@
  * Estimates how far a build or a verification has come. Nobody has counted the entries under a prefix, so this compares
  * the bytes of LevelDB's tables before and after the cursor. Not replicated.
  */
-import type { Slot } from '../../../base/brand.ts';
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { ProgressMeter } from '../../../base/progress-meter.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -23,7 +23,7 @@ export type BuildProgress = {
 type Deps = {
   readonly clock: Clock;
   readonly engine: () => Pick<Engine, 'tableBytesIn'>;
-  readonly find: (database: number, name: string) => StoredIndex | undefined;
+  readonly find: (database: DatabaseNumber, name: string) => StoredIndex | undefined;
   readonly entryCountOf: (slot: Slot) => number | undefined;
 };
 
@@ -44,7 +44,7 @@ export class IndexProgress {
   }
 
   /** Leaves out what is unknown. */
-  async ofBuild(database: number, name: string): Promise<BuildProgress> {
+  async ofBuild(database: DatabaseNumber, name: string): Promise<BuildProgress> {
     const index = this.#deps.find(database, name);
     if (index?.state !== 'building' || index.scanned === 0) return {};
     const { slot, scanned, entries, next } = index;
@@ -59,7 +59,7 @@ export class IndexProgress {
 
   /** The entries and the pointers count as one half each. */
   async ofVerification(
-    database: number,
+    database: DatabaseNumber,
     name: string,
     cursor: Uint8Array,
   ): Promise<number | undefined> {

@@ -4,7 +4,7 @@
  *
  * A cursor is the index's id, then the storage key at which to go on.
  */
-import type { Slot } from '../../../base/brand.ts';
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import { IndexNotFoundError } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { bytesOfText, textOfBytes, textOfWord, userDataPrefixBytes } from '../model/keyspace.ts';
@@ -17,7 +17,7 @@ import type { IndexSet } from './index-set.ts';
 import { covers, pointerKeysOf, targetOf } from './pointers.ts';
 
 export type VerifyRequest = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly name: string;
   /** Empty for the first page. */
   readonly cursor: Uint8Array;
@@ -54,7 +54,7 @@ const outdatedWorkMax = 32;
 const workPerTurn = 256;
 const scanLimit = { countMax: 256, bytesMax: 256 * 1024 };
 
-/** `database` is a slot. Throws `IndexNotFoundError`, `IndexNotReadyError` or `ViewEndedError`. */
+/** Throws `IndexNotFoundError`, `IndexNotReadyError` or `ViewEndedError`. */
 export async function verifyPage(
   indexes: IndexSet,
   slot: Slot,

@@ -1,5 +1,5 @@
 /** Reads a state that no longer changes, for a restore. */
-import { asSlot } from '../../../base/brand.ts';
+import { asSlot, type DatabaseNumber } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
 import type { DatabaseAddress } from '../catalog/slots.ts';
@@ -71,7 +71,7 @@ const laterSteps: ByKind<
 /** Yields the actions that copy a database into a staged one: its indexes, visible entries, blobs, queues and results. */
 export async function* readForLoad(
   machine: KvStateMachine,
-  database: number,
+  database: DatabaseNumber,
   floor?: number,
   withResults = false,
 ): AsyncGenerator<LoadPart> {

@@ -173,7 +173,7 @@ export function idText({ versionstamp, position }: MessageId): string {
 /** One delivery of a message (N-4). It is stale once the message is deleted or has a different attempt count. */
 export type Delivery = { readonly key: KeyText; readonly attempts: number };
 
-/** Encodes a delivery for consumers: the message key without its database, then `attempts` as u32. */
+/** Encodes a delivery for consumers: the message key without its slot, then `attempts` as u32. */
 export function encodeDelivery({ key, attempts }: Delivery): Uint8Array {
   return bytesOfText(key.slice(queuesPrefixBytes) + textOfWord(attempts));
 }

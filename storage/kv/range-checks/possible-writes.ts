@@ -1,6 +1,6 @@
 /** What a command may write, found without applying it. Unlike `Touches`, this has the values, which an index needs. */
 import type { Mutation, Value } from '../../../api/model/index.ts';
-import { asLogIndex, type LogIndex } from '../../../base/brand.ts';
+import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { decodeCommand } from '../command-codec.ts';
 import type { EarlierState } from '../commands/definition.ts';
@@ -33,7 +33,7 @@ export type PossibleWrite = Span & {
 
 export type PossibleWrites = {
   /** The database of `writes`. */
-  readonly database?: number;
+  readonly database?: DatabaseNumber;
   readonly writes: readonly PossibleWrite[];
   /** Whole databases in which anything may change, including the indexes; in the form of `Touches.spans`. */
   readonly databases: readonly Span[];

@@ -1,5 +1,5 @@
 /** One range of a commit on the leader, from the start of its scan until its verdict. */
-import type { Slot } from '../../../base/brand.ts';
+import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import { indexOfSpan } from '../indexes/index-reads.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf } from '../indexes/pointers.ts';
@@ -24,7 +24,7 @@ type State = Pick<Executor, 'catalog' | 'indexes' | 'find' | 'findVisible'>;
 export class TrackedRange {
   readonly slot: Slot;
   readonly index: StoredIndex | undefined;
-  readonly #database: number;
+  readonly #database: DatabaseNumber;
   readonly #range: CheckedRange;
   readonly #state: State;
   readonly #replacedAt: number;
@@ -36,7 +36,7 @@ export class TrackedRange {
   #expiresAt = Number.MAX_SAFE_INTEGER;
   #isChanged: boolean;
 
-  constructor(database: number, range: CheckedRange, state: State) {
+  constructor(database: DatabaseNumber, range: CheckedRange, state: State) {
     const { catalog } = state;
     this.#database = database;
     this.#range = range;

@@ -2,7 +2,7 @@
  * Compares the ranges that await a verdict with the log after their scan (A-3): exactly for the entries that are applied,
  * and conservatively for the others. It is local to the leader, and changes no state.
  */
-import type { LogIndex, Slot } from '../../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Slot } from '../../../base/brand.ts';
 import type { Slots } from '../catalog/slots.ts';
 import type { Executor } from '../executor.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
@@ -32,7 +32,7 @@ export class TrackedRanges {
   }
 
   /** Tracks the range from the applied state on, until `remove`. */
-  add(database: number, range: CheckedRange): TrackedRange {
+  add(database: DatabaseNumber, range: CheckedRange): TrackedRange {
     const tracked = new TrackedRange(database, range, this.#state);
     const others = this.#bySlot.get(tracked.slot) ?? new Set();
     this.#bySlot.set(tracked.slot, others.add(tracked));
@@ -75,7 +75,7 @@ export class TrackedRanges {
   /** Returns false only if none of the unapplied commands can change any of the database's `ranges`. */
   mayChange(
     commands: readonly Uint8Array[],
-    database: number,
+    database: DatabaseNumber,
     ranges: readonly TrackedRange[],
   ): boolean {
     const prefix = touchedPrefix(database);
