@@ -351,7 +351,12 @@ test('a reader counts a read for each change that it is sent', async () => {
   await next();
   write('a', 'b', 'z');
   await next();
-  expect(gateway.reads.add.mock.calls).toEqual([[0, 2, undefined]]);
+  const charges = gateway.reads.add.mock.calls.map(([{ database, user }, count]) => [
+    database,
+    count,
+    user,
+  ]);
+  expect(charges).toEqual([[0, 2, undefined]]);
 });
 
 test('readers that are far behind read one chunk in a turn between them', async () => {

@@ -139,7 +139,8 @@ test('equal lists share a read, each reader pays, and writes beyond the page cos
   users.commit(setUser(1, { email: 1, age: 1 }));
   await settle(0);
   expect(views).toHaveBeenCalledOnce();
-  expect(charges.mock.calls.map(String).toSorted()).toEqual(['0,2,ada', '0,2,bob']);
+  const charged = charges.mock.calls.map(([{ database, user }, count]) => [database, count, user]);
+  expect(charged.map(String).toSorted()).toEqual(['0,2,ada', '0,2,bob']);
 });
 
 test("a user's many busy lists are paced, and hardly slow another user's", async () => {

@@ -670,7 +670,12 @@ test.each([
 test('each watch counts a read for each key, even if they share the read', async () => {
   const { open, settled, gateway } = await setUp();
   await settled(Promise.all([open([a, a]).states.next(), open([a, a]).states.next()]));
-  expect(gateway.reads.add.mock.calls).toEqual([
+  const charges = gateway.reads.add.mock.calls.map(([{ database, user }, count]) => [
+    database,
+    count,
+    user,
+  ]);
+  expect(charges).toEqual([
     [0, 2, undefined],
     [0, 2, undefined],
   ]);
