@@ -12,20 +12,22 @@ import type { Ledger } from '../../storage/kv/usage/ledger.ts';
 type First<Fn extends (...args: never[]) => unknown> = Parameters<Fn>[0];
 
 /** A union, so a type is refused only if each of these places refuses it. */
-type WantsSlot =
-  | First<typeof userDataPrefix>
-  | First<typeof queuesPrefix>
-  | First<Slots['ownerOf']>
-  | First<QueueHub['extend']>
-  | QueueName['slot'];
+type WantsSlot = [
+  First<typeof userDataPrefix>,
+  First<typeof queuesPrefix>,
+  First<Slots['ownerOf']>,
+  First<QueueHub['extend']>,
+  QueueName['slot'],
+][number];
 
-type WantsDatabase =
-  | First<Slots['of']>
-  | First<CatalogReads['isLive']>
-  | First<Sessions['idsOf']>
-  | First<Ledger['countWrites']>
-  | AtomicCommand['database']
-  | Grant['database'];
+type WantsDatabase = [
+  First<Slots['of']>,
+  First<CatalogReads['isLive']>,
+  First<Sessions['idsOf']>,
+  First<Ledger['countWrites']>,
+  AtomicCommand['database'],
+  Grant['database'],
+][number];
 
 test("a database's number is no slot", () => {
   expectTypeOf<ReturnType<Slots['of']>>().toExtend<WantsSlot>();
@@ -39,7 +41,7 @@ test("a slot is no database's number", () => {
 });
 
 test('a read cannot be charged without saying to which user', () => {
-  type Payer = First<Gateway['reads']['admit']> | First<Gateway['reads']['add']>;
+  type Payer = First<Gateway['reads']['admit' | 'add']>;
   expectTypeOf<Grant>().toExtend<Party>();
   expectTypeOf<Party>().toExtend<Payer>();
   expectTypeOf<{ database: DatabaseNumber }>().not.toExtend<Payer>();

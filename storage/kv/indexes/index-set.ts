@@ -1,7 +1,7 @@
 /** The indexes of all databases at one log index. Immutable, so a view can keep it. */
 import type { Slot } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { slotAt, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
 import type { StoredIndex } from './index-record.ts';
 import { SortedMap } from '../sorted-map.ts';
@@ -36,10 +36,7 @@ export class IndexSet {
 
   /** Like `of`, for the database of a user key in its stored form. */
   ofKey(key: KeyText): readonly StoredIndex[] {
-    if (this.isEmpty) return none;
-    let slot = 0;
-    for (let at = 1; at <= 4; at += 1) slot = slot * 256 + key.charCodeAt(at);
-    return this.of(slot as Slot);
+    return this.isEmpty ? none : this.of(slotAt(key, 1));
   }
 
   findByName(slot: Slot, name: string): StoredIndex | undefined {
