@@ -7,9 +7,9 @@
  * once to stream it at the client's pace.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { MonotonicMs } from '../../base/brand.ts';
+import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FairShare } from '../../base/fair-share.ts';
+import { FairShare, type Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type {
@@ -76,7 +76,7 @@ type ReadCall = {
 };
 
 /** The entry bytes that one read has buffered. */
-type Hold = Pick<Grant, 'database' | 'user'> & { bytes: number };
+type Hold = Party & { bytes: number };
 
 type Measured = {
   readonly rangeBytes: readonly number[];
@@ -191,7 +191,7 @@ export class SnapshotReads {
 
   /** Each range has already counted as one read. */
   #countRange({ grant }: Pick<ReadCall, 'grant'>, entryCount: number): void {
-    this.#gateway.reads.add(grant.database, entryCount - 1, grant.user);
+    this.#gateway.reads.add(grant, entryCount - 1);
   }
 
   async #respondFromView(call: ReadCall, view: ReadView): Promise<HttpResponse> {
@@ -299,7 +299,7 @@ function decodeRanges(body: Uint8Array): readonly WireRange[] {
 /** Serves ranges that are empty or need only a lookup of their start key; undefined if any range needs a scan. */
 function findPoints(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   ranges: readonly WireRange[],
 ): readonly (FoundEntry | undefined)[] | undefined {
   const found: (FoundEntry | undefined)[] = [];
@@ -323,7 +323,7 @@ function findPoints(
 /** Returns undefined unless all ranges are in memory. */
 function findLists(
   state: KeyReads,
-  database: number,
+  database: DatabaseNumber,
   ranges: readonly WireRange[],
 ): readonly EncodedList[] | undefined {
   const lists: EncodedList[] = [];
@@ -353,7 +353,7 @@ function isKeyOrNext({ start, end, limit, reverse }: WireRange): boolean {
 
 async function* chunksOf(
   view: ReadView,
-  database: number,
+  database: DatabaseNumber,
   { start, end, reverse, limit }: WireRange,
 ): AsyncGenerator<readonly ListedEntry[], void, undefined> {
   const scan: RangeScan = view.scan({ database, start, end, reverse, encoding: rangeEncoding });

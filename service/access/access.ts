@@ -8,7 +8,13 @@
  * or database. Such a node catches up before it refuses, because clients treat a refusal as final.
  */
 import { createHash } from 'node:crypto';
-import { asClusterId, asMonotonicMs, type ClusterId, type MonotonicMs } from '../../base/brand.ts';
+import {
+  asClusterId,
+  asMonotonicMs,
+  type ClusterId,
+  type DatabaseNumber,
+  type MonotonicMs,
+} from '../../base/brand.ts';
 import type { Party } from '../../base/fair-share.ts';
 import type { Clock } from '../../base/clock.ts';
 import { headerHint } from '../../base/pinned-messages.ts';
@@ -41,7 +47,12 @@ import {
 } from '../../api/index.ts';
 
 /** Read and write access to the default database, forever. */
-export const defaultAccess: Grant = { database: 0, isReadOnly: false, recheck: () => undefined };
+export const defaultAccess: Grant = {
+  database: 0,
+  user: undefined,
+  isReadOnly: false,
+  recheck: () => undefined,
+};
 
 /** Grants every call. */
 export const openGuard: CallGuard = {
@@ -210,7 +221,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     const own = holder?.database ?? 0;
     if (database === undefined || this.#isConfined(holder, 'data'))
       return { database: own, user: holder?.prefixes?.user };
-    return { database: this.#findDatabase(database, 'data') ?? own };
+    return { database: this.#findDatabase(database, 'data') ?? own, user: undefined };
   }
 
   /** Returns the token that a call carries; a stored token may have expired. This authorizes nothing. */
@@ -229,7 +240,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
     return (this.isOpen && this.isCurrent) || this.isAdmin(credentials);
   }
 
-  idOf(database: number): string | undefined {
+  idOf(database: DatabaseNumber): string | undefined {
     if (database !== 0) return this.#deps.catalog().find(database)?.id;
     const clusterId = this.#deps.groups?.publicClusterId ?? this.#deps.clusterId;
     if (clusterId !== this.#public.clusterId)

@@ -15,15 +15,15 @@
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
  * repeat nor miss a commit.
  */
-import { asLogIndex, type LogIndex } from '../../base/brand.ts';
+import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type {
   CatalogReads,
-  ChangeRange,
   ChangeReads,
   ChangesRead,
   CommittedChanges,
+  SlotRange,
   WatchedRanges,
 } from '../../storage/index.ts';
 import type {
@@ -63,7 +63,7 @@ export type ChangesHubDeps = {
 };
 
 type Reader = {
-  readonly database: number;
+  readonly database: DatabaseNumber;
   readonly waiter: Waiter;
   /** The last that had its database's data, for the stamps in its events. */
   slots: CatalogReads['slots'];
@@ -79,10 +79,12 @@ type Reader = {
 type SharedRead = {
   readonly changes: ChangeReads;
   readonly newest: LogIndex;
-  readonly range: ChangeRange;
+  readonly range: SlotRange;
   readonly after: LogIndex;
   readonly found: ChangesRead;
 };
+
+type SlotParams = Omit<ChangesParams, 'range'> & { readonly range: SlotRange };
 
 export class ChangesHub implements ChangesPort {
   readonly #deps: ChangesHubDeps;
@@ -111,7 +113,7 @@ export class ChangesHub implements ChangesPort {
     return this.#queue.size;
   }
 
-  readerCountOf(database: number): number {
+  readerCountOf(database: DatabaseNumber): number {
     return this.#readers.heldBy(database);
   }
 
@@ -160,7 +162,7 @@ export class ChangesHub implements ChangesPort {
     const { database } = asked.range;
     const since =
       asked.since === undefined ? undefined : asLogIndex(slots.indexAt(database, asked.since));
-    const params = { ...asked, since, range: slots.resolve(asked.range) };
+    const params = { ...asked, since, range: inSlot(asked.range, slots) };
     const { signal, checkAccess, isCaughtUp } = params;
     const begin = this.#requireChangeLog(database);
     if (since !== undefined && since > begin.newest) {
@@ -246,14 +248,14 @@ export class ChangesHub implements ChangesPort {
     yield this.#resync('rangeDeleted', reader.database, deletion.index);
   }
 
-  #countReads({ database, waiter }: Reader, commits: readonly CommittedChanges[]): void {
+  #countReads({ waiter }: Reader, commits: readonly CommittedChanges[]): void {
     const count = commits.reduce((sum, { changes }) => sum + changes.length, 0);
-    this.#deps.gateway.reads.add(database, count, waiter.user);
+    this.#deps.gateway.reads.add(waiter, count);
   }
 
   /** Reads about one message of commits from the reader's position. The reader stays due if more remain. */
   async #readBatch(
-    { range, signal, checkAccess }: ChangesParams,
+    { range, signal, checkAccess }: SlotParams,
     reader: Reader,
   ): Promise<Extract<ChangeStreamEvent, { kind: 'commits' | 'resync' }>> {
     const { clock } = this.#deps;
@@ -299,7 +301,7 @@ export class ChangesHub implements ChangesPort {
   }
 
   /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
-  #readShared(changes: ChangeReads, range: ChangeRange, reader: Reader): ChangesRead {
+  #readShared(changes: ChangeReads, range: SlotRange, reader: Reader): ChangesRead {
     const after = reader.position;
     const { newest } = changes;
     const last = this.#lastRead;
@@ -310,7 +312,7 @@ export class ChangesHub implements ChangesPort {
     return found;
   }
 
-  #resync(reason: ResyncReason, database: number, from?: LogIndex): ChangeStreamEvent {
+  #resync(reason: ResyncReason, database: DatabaseNumber, from?: LogIndex): ChangeStreamEvent {
     const { oldest, newest } = this.#requireChangeLog(database);
     const { slots } = this.#deps.catalog();
     const first = Math.max(oldest, slots.knownFrom(database));
@@ -357,7 +359,7 @@ export class ChangesHub implements ChangesPort {
     );
   }
 
-  #requireChangeLog(database: number): ChangeReads {
+  #requireChangeLog(database: DatabaseNumber): ChangeReads {
     const { gateway, changes } = this.#deps;
     if (gateway.isFenced) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
@@ -380,13 +382,13 @@ export class ChangesHub implements ChangesPort {
     this.#readers.add(database, 1, user);
     const reader: Reader = {
       database,
-      waiter: this.#queue.join(database, 0, user),
+      waiter: this.#queue.join({ database, user }, 0),
       slots: this.#deps.catalog().slots,
       position,
       delivered: position,
       readMs: 0,
     };
-    const stored = this.#deps.catalog().slots.resolve(range);
+    const stored = inSlot(range, reader.slots);
     const marks = this.#deps.watchedRanges.watch(stored, () => {
       // An idle reader has missed nothing before this write, so it skips ahead.
       reader.delivered = this.#deliveredUpTo(reader);
@@ -419,9 +421,16 @@ export class ChangesHub implements ChangesPort {
   }
 }
 
-function isSameRange(a: ChangeRange, b: ChangeRange): boolean {
+function inSlot(
+  { database, start, end }: ChangesParams['range'],
+  slots: Reader['slots'],
+): SlotRange {
+  return { slot: slots.of(database), start, end };
+}
+
+function isSameRange(a: SlotRange, b: SlotRange): boolean {
   const differences = Buffer.compare(a.start, b.start) || Buffer.compare(a.end, b.end);
-  return a.database === b.database && differences === 0;
+  return a.slot === b.slot && differences === 0;
 }
 
 /** Returns true if no entry of this log has the client's versionstamp. The versionstamp 0 precedes every log. */
@@ -441,7 +450,7 @@ function stampCommits(found: ChangesRead, stampOf: (index: LogIndex) => LogIndex
 
 /** Returns the first range deletion, if the client would not understand it. */
 function findUnwanted(
-  { rangeDeletes }: ChangesParams,
+  { rangeDeletes }: SlotParams,
   commits: readonly CommittedChanges[],
 ): CommittedChanges | undefined {
   if (rangeDeletes === true) return undefined;
@@ -450,7 +459,7 @@ function findUnwanted(
 
 /** Like `findUnwanted`, for the commit that follows `since`. */
 function findUnwantedAtStart(
-  params: ChangesParams,
+  params: SlotParams,
   changes: ChangeReads,
 ): CommittedChanges | undefined {
   const { range, since, rangeDeletes } = params;

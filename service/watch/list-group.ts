@@ -184,8 +184,8 @@ export class ListGroup {
     requireServed(gateway.state, query.database);
     const index = gateway.state.indexOfRange(query);
     const isBuilding = index?.state === 'building';
-    const range = catalog().slots.resolve(query);
-    const marks = watchedPages.watch(range, isBuilding ? undefined : index, this.onChanged);
+    const slot = catalog().slots.of(query.database);
+    const marks = watchedPages.watch(query, slot, isBuilding ? undefined : index, this.onChanged);
     this.#marks?.close();
     this.#marks = marks;
     if (isBuilding) return 'building';
@@ -210,7 +210,7 @@ export class ListGroup {
     for (const [position, list] of lists.entries()) {
       if (position > 0 && position % listsPerTurn === 0)
         await new Promise<void>((resolve) => clock.soon(resolve));
-      gateway.reads.add(this.query.database, Math.max(1, entries.length), list.params.user);
+      gateway.reads.add(list.waiter, Math.max(1, entries.length));
       if (!this.#hasAccess(list)) continue;
       const isRepeated = page !== undefined && page.digest === list.digest;
       list.digest = page?.digest ?? list.digest;

@@ -6,6 +6,7 @@ import { NoLeaderError, OverloadedError } from '../../../api/errors.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import { encodeDelivery, QueueChanges } from '../../../storage/index.ts';
 import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
+import { Miss } from '../../../storage/kv/read/cold-reads.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -19,7 +20,7 @@ type Link = {
 };
 
 const options = {
-  database: 0,
+  slot: 0,
   topic: '',
   inFlightMax: 3,
   claimMs: 1000,
@@ -28,7 +29,7 @@ const options = {
   onUpdate: () => undefined,
 };
 const keys = [1, 2, 3].map((position) =>
-  queueKey({ database: 0, deadlineMs: 5, versionstamp: new Uint8Array(10), position }),
+  queueKey({ slot: 0, deadlineMs: 5, versionstamp: new Uint8Array(10), position }),
 );
 const deliveries = keys.map((key) => encodeDelivery({ key, attempts: 0 }));
 
@@ -46,6 +47,7 @@ let arrive: (upTo: number) => void;
 let hub: QueueHub;
 let catalog: ChangeJournal;
 let holds: () => boolean;
+let attempt: (read: () => unknown) => unknown;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -54,6 +56,7 @@ beforeEach(() => {
   changes = new QueueChanges();
   applied = 100;
   holds = () => true;
+  attempt = (read) => read();
   catalog = Object.assign(new ChangeJournal(), {
     slots: { ownerOf: (slot) => (slot === 7 ? 3 : slot) },
   });
@@ -64,7 +67,7 @@ beforeEach(() => {
         get appliedIndex() {
           return asLogIndex(applied);
         },
-        attempt: (read) => read(),
+        attempt: (read) => attempt(read),
         clusterVersion: 2,
         mustAwaitReclaim: () => false,
         findBlob: () => undefined,
@@ -277,7 +280,7 @@ test.each([
   ['consumers', 10_000, 1],
   ['claims', 100, 1000],
 ])('a database that has all the %s it may leaves room for another', (_, count, inFlightMax) => {
-  const begin = (database: number) => hub.begin({ ...options, database, inFlightMax });
+  const begin = (slot: number) => hub.begin({ ...options, slot, inFlightMax });
   for (let at = 0; at < count; at += 1) begin(0);
   expect(() => begin(0)).toThrow('this database is at its share');
   hub.end(begin(1), false);
@@ -286,7 +289,7 @@ test.each([
 
 test('a database that has all the extensions it may leaves room for another', async () => {
   const deadline = asMonotonicMs(clock.monotonic() + 1000);
-  const extend = async (database: number) => await hub.extend(database, deliveries, deadline);
+  const extend = async (slot: number) => await hub.extend(slot, deliveries, deadline);
   for (let count = 0; count < 10_000; count += 1) void extend(0);
   await expect(extend(0)).rejects.toThrow('this database is at its share');
   const other = extend(1);
@@ -296,7 +299,7 @@ test('a database that has all the extensions it may leaves room for another', as
 
 test("a change of a replaced database wakes the consumers of that database's slot", () => {
   let updates = 0;
-  const consumer = hub.begin({ ...options, database: 7, onUpdate: () => (updates += 1) });
+  const consumer = hub.begin({ ...options, slot: 7, onUpdate: () => (updates += 1) });
   for (const [database, expected] of [
     [7, 0],
     [3, 1],
@@ -308,6 +311,18 @@ test("a change of a replaced database wakes the consumers of that database's slo
   expect([...hub.databases]).toEqual([3]);
   hub.end(consumer, false);
   expect([...hub.databases]).toEqual([]);
+});
+
+test("a hand-out waits for the disk in the turns of its database, not of its slot's number", () => {
+  const consumer = hub.begin({ ...options, slot: 7 });
+  const charged: number[] = [];
+  const miss = new Miss(
+    () => true,
+    async ({ database }) => void charged.push(database),
+  );
+  attempt = () => miss;
+  handOut(consumer.id, deliveries.slice(0, 1));
+  expect(charged).toEqual([3]);
 });
 
 test('a message whose record is damaged reaches its consumer after the repair', async () => {
