@@ -6,7 +6,7 @@
 import type { Clock } from './clock.ts';
 import { repeat, type Loop } from './loop.ts';
 
-/** Every task, and the unit of its backlog. */
+/** Every task, and the unit of its backlog. node/kinds.ts must say which kinds of node run it. */
 export const taskUnits = {
   expiry: 'seconds',
   sessions: 'seconds',
@@ -63,6 +63,8 @@ export type BacklogStatus = Backlog & {
 
 type SchedulerDeps = {
   readonly clock: Clock;
+  /** A task that it rejects takes no step, but its backlog is still reported and still slows writes. By default all run. */
+  readonly runs?: (task: TaskName) => boolean;
   /** Is told after each step how much writes may add to the backlog until the next one; Infinity for no limit. */
   readonly onStep?: (task: TaskName, allowed: number) => void;
   readonly onFatal: (error: unknown) => void;
@@ -72,6 +74,7 @@ type SchedulerDeps = {
 const restMsMax = 100;
 /** From this share of its limit on, a task does not rest. */
 const hurryRatio = 0.5;
+const skippedStep: Step = { done: 0, idleMs: 1000 };
 
 export class Scheduler {
   readonly #deps: SchedulerDeps;
@@ -112,9 +115,9 @@ class PacedTask {
 
   /** Returns the time until the next step. */
   async step(): Promise<number> {
-    const { clock, onStep } = this.#deps;
+    const { clock, runs, onStep } = this.#deps;
     const startedAt = clock.monotonic();
-    const step = await this.#task.step();
+    const step = runs?.(this.#task.name) === false ? skippedStep : await this.#task.step();
     const { ratio } = this.measure();
     onStep?.(this.#task.name, ratio < 1 ? Infinity : this.#allowedAfter(step));
     const tookMs = Math.min(clock.monotonic() - startedAt, restMsMax);

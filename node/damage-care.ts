@@ -8,9 +8,9 @@ import { reportLosses } from './salvage.ts';
 
 export function startDamageCare(
   { dataDir, dialer, clock, logger, opened, observer, onFatal, repairs = { count: 0 } }: NodePorts,
-  { self, stores: { log, stateMachine }, scheduler, node, gateway, membership }: CoreParts,
+  { self, stores: { log, stateMachine }, scheduler, node, gateway, membership, runs }: CoreParts,
 ): { readonly scrub: ScrubPort } & Required<Pick<LocalCluster, 'readRecord' | 'readLog'>> {
-  const { directory, generations, isSalvaged } = dataDir;
+  const { directory, generations } = dataDir;
   const { clusterId, nodeId } = self;
   const { callPeer } = dialer;
   const engine = (): typeof generations.engine => generations.engine;
@@ -24,7 +24,7 @@ export function startDamageCare(
     logger,
     onOverslept: (): void => task?.wake(),
   });
-  const task = isSalvaged ? undefined : scheduler.start(scrub);
+  const task = runs('scrub') ? scheduler.start(scrub) : undefined;
   const request = (): void => {
     scrub.request();
     task?.wake();
@@ -49,7 +49,7 @@ export function startDamageCare(
     onFatal,
   });
   stateMachine.repairs.begin = (key, stored) =>
-    isSalvaged || otherVoters(membership(), nodeId).length === 0
+    !runs('record_repair') || otherVoters(membership(), nodeId).length === 0
       ? undefined
       : repair.begin(key, stored);
   opened.add(async () => {
@@ -58,7 +58,7 @@ export function startDamageCare(
     await scrub.close();
   });
   const isHealthy = (): boolean =>
-    !isSalvaged && repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
+    runs('copies_for_peers') && repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
   return {
     scrub: {
       request,
@@ -67,7 +67,7 @@ export function startDamageCare(
         const lostKeys = [...stateMachine.lostKeys].map((key) => Buffer.from(key, 'latin1'));
         return {
           ...status,
-          isRunning: isRunning && !isSalvaged,
+          isRunning: isRunning && runs('scrub'),
           repairedCount: repairs.count,
           lostKeys,
           losses: dataDir.losses && reportLosses(dataDir.losses, stateMachine.catalog),
@@ -78,7 +78,7 @@ export function startDamageCare(
       },
     },
     readRecord: (from, key) => {
-      if (isSalvaged || !membership().members.has(from)) return undefined;
+      if (!runs('copies_for_peers') || !membership().members.has(from)) return undefined;
       return { ...repair.read(key), isHealthy: isHealthy() };
     },
     readLog: (index) => {

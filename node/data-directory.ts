@@ -180,7 +180,7 @@ export class DataDirectory {
     const openUnchecked = async (path: string): Promise<Engine> => {
       const options = {
         path,
-        isSalvaged,
+        toleratesDamage: isSalvaged,
         cacheBytes: memory.blockCacheBytes,
         writeBufferBytes: room.writeBufferBytes,
         ...openFilesWithin(where.descriptorLimit ?? 0, memory.openTableBytes),

@@ -13,23 +13,25 @@ import { heldFilesTask } from './held-files.ts';
 import { cutLogs, historyTask, logTask } from './log-budget.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 
+export type DiskCare = {
+  readonly status: () => DiskStatus;
+  readonly isCrowded: () => boolean;
+  readonly compaction: CompactionPort;
+};
+
 /** Must be started after everything that may wait for space when it closes. */
 export function startDiskCare(
   settings: NodeSettings,
   ports: NodePorts,
   parts: CoreParts,
   keepsBackup: () => boolean,
-): {
-  readonly status: () => DiskStatus;
-  readonly isCrowded: () => boolean;
-  readonly compaction: CompactionPort;
-} {
+): DiskCare {
   const { dataDir, clock, logger, stats, opened, onFatal } = ports;
   const { node, stores, scheduler } = parts;
   const { directory, disk, room } = dataDir;
   const { log, stateMachine } = stores;
   const { isChangeLogSizeFixed } = settings;
-  const followsData = settings.followsData === true && !dataDir.isSalvaged;
+  const followsData = settings.followsData === true && parts.runs('shrinking');
   /** Limits nothing on a server, or before the first measurement. */
   let liveBytes = Infinity;
   const logs = { ...stores, room, node };

@@ -1,4 +1,4 @@
-/** The background jobs that act while this node leads. A new job is one more entry in the list. */
+/** The background jobs that act while this node leads. A new job is one more entry in the list, and a row in kinds.ts. */
 import { locationOf } from '../raft/index.ts';
 import type { CoreEvent } from '../raft/index.ts';
 import {
@@ -8,17 +8,19 @@ import {
   VersionKeeper,
 } from '../service/index.ts';
 import { levelFreezer, startSweepers, stateDirectory } from '../storage/index.ts';
+import type { LeaderJobName } from './kinds.ts';
 import { readPeerLog } from './peer-log.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { Regions } from './regions.ts';
 
 type Job = {
+  readonly name: LeaderJobName;
   readonly onEvent: (event: CoreEvent) => void;
   /** Called just before Raft stops. */
   readonly close?: () => Promise<void> | void;
 };
 
-export type LeaderJobs = Required<Job> & {
+export type LeaderJobs = Required<Omit<Job, 'name'>> & {
   readonly versions: VersionKeeper;
   readonly locations: LocationKeeper;
   readonly replicas: ReplicaKeeper;
@@ -36,8 +38,7 @@ export function startLeaderJobs(
   ceiling: () => Promise<number>,
 ): LeaderJobs {
   const { dataDir, clock, logger, opened, onFatal } = ports;
-  const { self, node, stores, gateway } = parts;
-  const { isSalvaged } = dataDir;
+  const { self, node, stores, gateway, runs } = parts;
   const deps = { ...parts, ...self, clock, logger, onFatal, node: () => node };
   const versions = new VersionKeeper({
     ...deps,
@@ -54,7 +55,7 @@ export function startLeaderJobs(
   const { replicaTimeoutMs, limits } = settings;
   const replicas = new ReplicaKeeper({ ...self, replicaTimeoutMs }, deps);
   const { disk, room } = dataDir;
-  const kept = (isSalvaged ? undefined : ports.openKeptBackups)?.({
+  const kept = (runs('backup') ? ports.openKeptBackups : undefined)?.({
     ...deps,
     disk,
     room,
@@ -66,7 +67,7 @@ export function startLeaderJobs(
   const backup = new ContinuousBackup({
     ...deps,
     ...stores,
-    isSalvaged,
+    isSalvaged: !runs('backup'),
     kept,
     limits: limits?.backup,
     disk: parts.diskRoom,
@@ -76,14 +77,24 @@ export function startLeaderJobs(
   let sweepers: ReturnType<typeof startSweepers> | undefined;
 
   const jobs: readonly Job[] = [
-    { onEvent: on(['roleChanged'], () => versions.wake()), close: () => versions.stop() },
-    { onEvent: on(['roleChanged'], () => sweepers?.wake()) },
     {
+      name: 'versions',
+      onEvent: on(['roleChanged'], () => versions.wake()),
+      close: () => versions.stop(),
+    },
+    { name: 'sweeps', onEvent: on(['roleChanged'], () => sweepers?.wake()) },
+    {
+      name: 'replicas',
       onEvent: on(['roleChanged', 'membershipChanged'], () => replicas.wake()),
       close: () => replicas.stop(),
     },
-    { onEvent: on(['membershipChanged'], () => regions.wake()), close: () => regions.close() },
     {
+      name: 'regions',
+      onEvent: on(['membershipChanged'], () => regions.wake()),
+      close: () => regions.close(),
+    },
+    {
+      name: 'backup',
       onEvent: on(['roleChanged'], () => backup.update()),
       close: async () => {
         // This node takes no more writes, which the flush would miss.
@@ -94,13 +105,14 @@ export function startLeaderJobs(
       },
     },
   ];
+  const running = jobs.filter(({ name }) => runs(name));
   regions.wake();
   return {
     versions,
     locations,
     replicas,
     backup,
-    onEvent: (event) => jobs.forEach((job) => job.onEvent(event)),
+    onEvent: (event) => running.forEach((job) => job.onEvent(event)),
     close: async () => void (await Promise.all(jobs.map(async (job) => await job.close?.()))),
     sweepDue: async () => await sweepers?.sweepDue(),
     startSweeps: () => {
@@ -108,11 +120,10 @@ export function startLeaderJobs(
         ...deps,
         budget: () => dataDir.room.budget,
         isDiskFull: () => node.fullDisks.length > 0,
-        // A salvage removes nothing, and a sweep could not get past a damaged record.
-        leaderTerm: () => (isSalvaged ? undefined : node.leaderTerm),
+        leaderTerm: () => (runs('sweeps') ? node.leaderTerm : undefined),
         propose: (term, command, settle) => node.proposeInternal(term, command, settle),
       });
-      opened.add(settings.isEmbedded === true ? sweepers.finish : sweepers.stop);
+      opened.add(runs('sweep_at_close') ? sweepers.finish : sweepers.stop);
     },
   };
 }

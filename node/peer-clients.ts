@@ -5,9 +5,10 @@ import type { DialPeer, PeerIdentity } from '../rpc/index.ts';
 import type { Roster } from '../service/index.ts';
 import { isUnderRepair } from '../storage/index.ts';
 import { membershipCodec } from './bootstrap.ts';
+import type { Runs } from './kinds.ts';
 import type { NodePorts } from './ports.ts';
 
-type PeerClients = {
+export type PeerClients = {
   readonly transport: ReturnType<NonNullable<NodePorts['openTransport']>>;
   readonly forwardClient: ForwardClient;
   readonly snapshotClient: Pick<SnapshotClient, 'send'>;
@@ -19,10 +20,10 @@ type PeerClients = {
 type Deps = {
   readonly roster: Roster;
   readonly dialPeer: DialPeer;
+  readonly runs: Runs;
   readonly onUnreachable: (peer: NodeId) => void;
 };
 
-/** A snapshot of a salvaged state would silently lack the damaged records (S-19). */
 const noSnapshots: PeerClients['snapshotClient'] = {
   send: () => Promise.resolve({ kind: 'failed', reason: 'this node is being salvaged' }),
 };
@@ -30,7 +31,7 @@ const noSnapshots: PeerClients['snapshotClient'] = {
 export function openPeerClients(
   peerIdentity: PeerIdentity,
   ports: NodePorts,
-  { roster, dialPeer, onUnreachable }: Deps,
+  { roster, dialPeer, runs, onUnreachable }: Deps,
 ): PeerClients {
   const { clock, random, logger, opened, onFatal } = ports;
   const { openTransport = (...args) => new PeerTransport(...args) } = ports;
@@ -55,7 +56,7 @@ export function openPeerClients(
   return {
     transport,
     forwardClient,
-    snapshotClient: ports.dataDir.isSalvaged ? noSnapshots : snapshotClient,
+    snapshotClient: runs('copies_for_peers') ? snapshotClient : noSnapshots,
     addressOf,
     connectPeers,
   };

@@ -29,6 +29,7 @@ import type {
 import type { DiskStatus } from '../base/node-state.ts';
 import type { DataDirectory } from './data-directory.ts';
 import type { ProcessStats } from './disk-usage.ts';
+import type { Runs } from './kinds.ts';
 import type { OpenResources } from './open-resources.ts';
 
 /** How a node whose data directory belongs to no cluster becomes a member. Addresses are peer addresses. */
@@ -172,6 +173,7 @@ export type CoreParts = {
   readonly stores: OpenStores;
   readonly gateway: RequestGateway;
   readonly scheduler: Scheduler;
+  readonly runs: Runs;
   readonly roundTrips: RoundTrips;
   readonly audit: AuditLog;
   /** Asks the node at a peer address for its identity. */

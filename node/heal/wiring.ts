@@ -36,11 +36,10 @@ export function startHealing(
   ports: NodePorts,
   parts: Parts,
 ): MemberHealer | undefined {
-  const { dataDir, clock } = ports;
+  const { clock } = ports;
   const { self, node, standing } = parts;
   const { clusterId, nodeId } = self;
-  if (ports.listen === undefined || settings.admission.kind === 'replica' || dataDir.isSalvaged)
-    return undefined;
+  if (ports.listen === undefined || !parts.runs('healing')) return undefined;
   repeat(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
   repeat(stopIfRemoved(ports, parts), ports);
   if (settings.exitsIfRemoved === true) repeat(failIfRemoved(ports, parts), ports);

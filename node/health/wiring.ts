@@ -5,7 +5,7 @@ import type { HealthDeps } from './monitor.ts';
 import { ProbeFile } from './probe-file.ts';
 
 export function startHealth(
-  { admission, isEmbedded, joinsAsGroup }: NodeSettings,
+  { admission, joinsAsGroup }: NodeSettings,
   ports: NodePorts,
   parts: CoreParts &
     Pick<HealthDeps, 'hasState' | 'isRemoved' | 'isolationReason' | 'snapshot' | 'onChange'>,
@@ -27,8 +27,7 @@ export function startHealth(
     logger,
     onFatal,
   });
-  // Nobody can route around an embedded node, so it need not wake an idle disk.
-  if (isEmbedded !== true) monitor.start();
+  if (parts.runs('health_checks')) monitor.start();
   opened.add(async () => await monitor.close());
   return monitor;
 }

@@ -1,7 +1,7 @@
 /** The parts of `startNode` that concern being a read replica, and snapshots from members that do not lead. */
 import { asMonotonicMs } from '../../base/brand.ts';
-import { pause } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { within } from '../../base/waits.ts';
 import {
   fetchSnapshot,
   reportReplica,
@@ -99,8 +99,8 @@ function fetcherOf(
 }
 
 export function startSnapshotSharing(
-  { dataDir, clock, logger, opened, onFatal }: NodePorts,
-  { node, gateway, stores: { stateMachine } }: CoreParts,
+  { clock, logger, opened, onFatal }: NodePorts,
+  { node, gateway, runs, stores: { stateMachine } }: CoreParts,
 ): SnapshotSharing {
   const sharing = new SnapshotSharing({
     clock,
@@ -115,12 +115,11 @@ export function startSnapshotSharing(
       // The files lack the entry while an earlier checkpoint is written. The state machine reports its own failure.
       if ((stateMachine.findFiles()?.index ?? index) < index) {
         const written = stateMachine.checkpoint().catch(() => undefined);
-        await Promise.race([written, pause(clock, applyWaitMs)]);
+        await within(clock, applyWaitMs, written);
       }
     },
-    // A salvaged state may have lost records.
     open: (minIndex, resumer) =>
-      dataDir.isSalvaged ? undefined : node.shareSnapshot(minIndex, resumer),
+      runs('copies_for_peers') ? node.shareSnapshot(minIndex, resumer) : undefined,
     onFatal,
   });
   opened.add(() => sharing.stop());

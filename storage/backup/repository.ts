@@ -233,7 +233,7 @@ async function checkFulls(
     for (let full = waiting.pop(); full !== undefined; full = waiting.pop()) {
       const stored = { name: full.name.slice(prefix.length), bytes: full.bytes };
       const state = await checkCompleteness(store, stored, { signal }).catch((error: unknown) => {
-        // One unreadable file must not block the other backups. Whoever opens that file gets the error.
+        // One unreadable file must not block the other backups. A later read of that file reports the error.
         if (!hasCode(error, 'IO')) throw error;
       });
       if (state === 'gone') gone.add(full);

@@ -53,7 +53,7 @@ export class LevelCopy {
   constructor(path: string, survey: LevelSurvey, deps: Deps) {
     this.#survey = survey;
     this.#deps = deps;
-    this.#values = new ValueFiles({ path, isSalvaged: true }, deps.disk);
+    this.#values = new ValueFiles({ path, toleratesDamage: true }, deps.disk);
   }
 
   /** False if the copy may have records of a later checkpoint than its mark. A replay would apply entries twice. */

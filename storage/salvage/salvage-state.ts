@@ -43,7 +43,7 @@ type Deps = {
   readonly random: Random;
   readonly logger: Logger;
   readonly signal?: AbortSignal | undefined;
-  /** The engine must be opened with `isSalvaged`. */
+  /** The engine must be opened with `toleratesDamage`. */
   readonly openEngine: (path: string) => Promise<Engine>;
 };
 

@@ -5,12 +5,13 @@ import type { Task } from '../../base/scheduler.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 /** Starts a task whose steps take 10 ms and remove 100 keys. */
-function start(ratio: number, overrides: Partial<Task> = {}) {
+function start(ratio: number, overrides: Partial<Task> = {}, runs?: () => boolean) {
   const clock = new ManualClock();
   const allowed: number[] = [];
   const failures: unknown[] = [];
   const scheduler = new Scheduler({
     clock,
+    runs,
     onStep: (_, amount) => allowed.push(amount),
     onFatal: (error) => failures.push(error),
   });
@@ -48,6 +49,16 @@ test.each([
     expect(scheduler.backlogs).toEqual([{ task: 'expiry', amount: 1, ratio: 2, behindMs: 400 }]);
   },
 );
+
+test('a task that the node does not run takes no step, and still slows writes', async () => {
+  const overrides = { step: async () => expect.unreachable(), allowedPerSecond: () => 80 };
+  const { clock, allowed, failures, scheduler, running } = start(2, overrides, () => false);
+  running.wake();
+  await clock.advance(400);
+  expect(failures).toEqual([]);
+  expect(new Set(allowed)).toEqual(new Set([80]));
+  expect(scheduler.backlogs).toMatchObject([{ task: 'expiry', ratio: 2 }]);
+});
 
 test('a step that hangs delays no other task', async () => {
   const { clock, scheduler, allowed, task } = start(0.5);

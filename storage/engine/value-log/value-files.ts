@@ -16,7 +16,7 @@ export type ValueFilesOptions = {
   /** LevelDB's directory. */
   readonly path: string;
   /** Ignores LevelDB's records of the files, and reads missing values as empty. */
-  readonly isSalvaged?: boolean;
+  readonly toleratesDamage?: boolean;
   /** This many of the newest files stay open. Any other is opened for each read, which costs a few microseconds. */
   readonly openValueFilesMax?: number | undefined;
 };
@@ -97,7 +97,7 @@ export class ValueFiles {
     for (const number of found) this.#present.add(number);
     for (const number of found.slice(-this.#openMax))
       if (!this.#open.has(number)) await this.#openReader(number, { create: false });
-    if (this.#options.isSalvaged === true) {
+    if (this.#options.toleratesDamage === true) {
       // Pointers may lead to files that are gone, so leave a gap.
       this.#active = (found.at(-1) ?? 0) + salvageGap;
       return;
@@ -148,7 +148,7 @@ export class ValueFiles {
   #textOf(bytes: Uint8Array | undefined, place: ValuePlace | undefined): string {
     if (bytes !== undefined && bytes.length === place?.length)
       return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-    if (this.#options.isSalvaged === true) return '';
+    if (this.#options.toleratesDamage === true) return '';
     if (place === undefined) throw damage('a pointer into the value log does not match its check');
     throw damage(`${this.#pathOf(place.file)} lacks a value at byte ${place.position}`);
   }

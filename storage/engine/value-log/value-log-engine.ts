@@ -69,7 +69,7 @@ export class ValueLogEngine implements Engine {
   readonly #files: ValueFiles;
   readonly #path: string;
   readonly #clock: Clock;
-  readonly #isSalvaged: boolean;
+  readonly #toleratesDamage: boolean;
   readonly #space: ValueSpace;
   readonly #readers: ValueReaders;
   readonly #values: ValueResolver;
@@ -88,12 +88,12 @@ export class ValueLogEngine implements Engine {
     this.#clock = clock;
     this.#space = new ValueSpace(options, disk);
     this.#readers = new ValueReaders(clock);
-    this.#isSalvaged = options.isSalvaged === true;
+    this.#toleratesDamage = options.toleratesDamage === true;
     this.#values = new ValueResolver({
       host,
       files: this.#files,
       clock,
-      isSalvaged: this.#isSalvaged,
+      toleratesDamage: this.#toleratesDamage,
     });
     this.#collector = new ValueCollector({
       host,
@@ -213,7 +213,7 @@ export class ValueLogEngine implements Engine {
     await this.#inTurn(async () => {
       const { bytes } = await this.#commit(writes);
       this.writeCount += 1;
-      if (!this.#isSalvaged) await this.#collector.keepUp(bytes);
+      if (!this.#toleratesDamage) await this.#collector.keepUp(bytes);
     });
   }
 

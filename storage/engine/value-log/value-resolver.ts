@@ -11,8 +11,8 @@ type Deps = {
   readonly host: Pick<LevelEngine, 'get' | 'fetch' | 'mayBlock' | 'budget'>;
   readonly files: ValueFiles;
   readonly clock: Clock;
-  /** A salvage gets no heads, so that it lists only the keys whose values are intact. */
-  readonly isSalvaged: boolean;
+  /** Returns no heads, so that a salvage lists only the keys whose values are intact. */
+  readonly toleratesDamage: boolean;
 };
 
 export class ValueResolver {
@@ -29,8 +29,8 @@ export class ValueResolver {
 
   /** Blocks. With `headsOnly`, returns only the head if the head can be verified. */
   resolve([key, pointer]: Pair, headsOnly: boolean): Pair {
-    const { host, files, isSalvaged } = this.#deps;
-    const place = headsOnly && !isSalvaged ? placeOf(pointer) : undefined;
+    const { host, files, toleratesDamage } = this.#deps;
+    const place = headsOnly && !toleratesDamage ? placeOf(pointer) : undefined;
     const check = place && host.get(keyOfHeadRecord(place));
     if (place !== undefined && check !== undefined) {
       const head = this.#timed(() => files.read(placeOfHead(place)));
@@ -41,9 +41,9 @@ export class ValueResolver {
 
   /** Like `resolve`; see `ValueFiles.tryFetch`. */
   async tryFetch([key, pointer]: Pair, headsOnly: boolean): Promise<Pair | undefined> {
-    const { host, files, isSalvaged } = this.#deps;
+    const { host, files, toleratesDamage } = this.#deps;
     const place = placeOf(pointer);
-    if (place !== undefined && headsOnly && !isSalvaged) {
+    if (place !== undefined && headsOnly && !toleratesDamage) {
       const [check, head] = await Promise.all([
         host.fetch(keyOfHeadRecord(place)),
         files.tryFetch(placeOfHead(place)),

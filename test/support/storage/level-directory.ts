@@ -20,10 +20,10 @@ export async function openLevelEngine(path: string): Promise<LevelEngine> {
 
 export async function openLevelDirectory(
   directory: string,
-  isSalvaged = false,
+  toleratesDamage = false,
   disk = new NodeDisk(),
 ): Promise<Generations> {
   const openEngine = async (path: string) =>
-    await openDiskEngine({ path, isSalvaged }, { disk, clock: immediateClock });
+    await openDiskEngine({ path, toleratesDamage }, { disk, clock: immediateClock });
   return await Generations.open({ directory }, { disk, openEngine, logger: silentLogger });
 }

@@ -29,9 +29,9 @@ async function setUp() {
     if (faults.isFull) throw new IoError('no space left on device', { path: at, lacksSpace: true });
     return await attempt();
   });
-  const open = async (isSalvaged = false) =>
+  const open = async (toleratesDamage = false) =>
     await openDiskEngine(
-      { path, fileBytesMax: 10_000, isSalvaged },
+      { path, fileBytesMax: 10_000, toleratesDamage },
       { disk, clock: immediateClock },
     );
   const world = { engine: await open() };
@@ -39,9 +39,9 @@ async function setUp() {
     await world.engine.close();
     rmSync(path, { recursive: true });
   });
-  const restart = async (isSalvaged = false) => {
+  const restart = async (toleratesDamage = false) => {
     await world.engine.close();
-    world.engine = await open(isSalvaged);
+    world.engine = await open(toleratesDamage);
   };
   const files = () => readdirSync(path).filter(isValueFile);
   // File 1 has a to d, and file 2 has e.
