@@ -7,6 +7,7 @@ import type { WallMs } from '../base/brand.ts';
 import { pause, withWall } from '../base/clock.ts';
 import type { Clock, TestTime, Timer } from '../base/clock.ts';
 import { isDateFake, realWall } from '../base/real-time.ts';
+import { nextTurn } from '../base/waits.ts';
 import type { NodeParts } from './node.ts';
 
 /** A jump stops at this many due times. The rest of it counts as an outage, since a year may have millions of ticks. */
@@ -182,7 +183,7 @@ export class MemoryTime implements TestTime {
     let deliveredAt = startedAt;
     for (let turns = 0, idleTurns = 0; idleTurns < 2 && turns < turnsMax;) {
       const [tasks, deliveries] = [this.#taskCount, this.#deliveryCount];
-      await new Promise<void>((resolve) => system.soon(resolve));
+      await nextTurn(system);
       const isIdle = tasks === this.#taskCount;
       const isHandling = this.#handlers.size > 0;
       if (isIdle && isHandling) await pause(system, 1);

@@ -1,8 +1,9 @@
 /**
  * Monitors a node whose damaged state was set aside, until it has a new state or no leader has appeared to send one.
  */
-import type { Clock, Timer } from '../base/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { repeat } from '../base/loop.ts';
 import type { RaftNode } from '../raft/index.ts';
 import type { Disk } from '../storage/index.ts';
 import { UnrepairableError } from '../storage/index.ts';
@@ -29,31 +30,24 @@ export function followRebuild(
   deps: RebuildDeps,
   { autoHeal = false }: Pick<NodeSettings, 'autoHeal'> = {},
 ): () => Promise<void> {
-  const { node, disk, clock, logger, onFatal } = deps;
+  const { node, disk, clock, logger } = deps;
   let leaderSeenAt = clock.monotonic();
-  let timer: Timer | undefined;
-  let finishing: Promise<void> | undefined;
-  const finish = async (): Promise<void> => {
-    for (const path of damaged) await disk.removeDirectory(path);
-    logger.info({}, 'the state is rebuilt');
-  };
-  const poll = (): void => {
+  const poll = async (): Promise<number> => {
     if (!node.lacksState && node.ageMs() !== undefined) {
-      finishing = finish().catch((error: unknown) => {
+      try {
+        for (const path of damaged) await disk.removeDirectory(path);
+        logger.info({}, 'the state is rebuilt');
+      } catch (error) {
         logger.warn({ err: error }, 'could not remove an old state');
-      });
-      return;
+      }
+      return Infinity;
     }
     if (autoHeal || !node.lacksState || node.leadership().leader !== undefined)
       leaderSeenAt = clock.monotonic();
-    if (clock.monotonic() - leaderSeenAt < leaderlessMsMax) timer = clock.after(intervalMs, poll);
-    else onFatal(noLeader(damaged));
+    if (clock.monotonic() - leaderSeenAt >= leaderlessMsMax) throw noLeader(damaged);
+    return intervalMs;
   };
-  if (damaged.length > 0) timer = clock.after(intervalMs, poll);
-  return async () => {
-    timer?.cancel();
-    await finishing;
-  };
+  return repeat(deps, poll, damaged.length > 0 ? intervalMs : Infinity).stop;
 }
 
 function noLeader(damaged: readonly string[]): UnrepairableError {

@@ -4,10 +4,11 @@
  * runs.
  */
 import type { NodeId } from '../base/brand.ts';
-import type { Clock, Timer } from '../base/clock.ts';
+import type { Clock } from '../base/clock.ts';
 import { electionTimeoutMsMin } from '../base/election-timeout.ts';
 import type { Logger } from '../base/logger.ts';
 import { regionOf } from '../base/region.ts';
+import { repeat, type Loop } from '../base/loop.ts';
 import type { Location, Membership } from '../raft/index.ts';
 import type { RoundTrips } from '../rpc/index.ts';
 import type { LocationKeeper } from '../service/index.ts';
@@ -31,31 +32,31 @@ type RegionsDeps = {
   readonly isLeader: () => boolean;
   readonly roundTrips: Pick<RoundTrips, 'measure' | 'of'>;
   readonly locations: Pick<LocationKeeper, 'onAnnounced'>;
+  readonly onFatal: (error: unknown) => void;
 };
 
 export class Regions {
   readonly #options: RegionsOptions;
   readonly #deps: RegionsDeps;
-  #timer: Timer | undefined;
-  #isClosed = false;
+  readonly #loop: Loop;
+  #isIdle = true;
   #failedChecks = 0;
   #nextWarningAt = -Infinity;
 
   constructor(options: RegionsOptions, deps: RegionsDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#loop = repeat(deps, () => this.#run(), Infinity);
   }
 
   /** Call at the start, and when the membership changes. */
   wake(): void {
-    if (this.#timer !== undefined || this.#isClosed || !this.#isInUse) return;
-    this.#timer = this.#deps.clock.after(0, () => this.#run());
+    if (this.#isIdle && this.#isInUse) this.#loop.wake();
   }
 
   /** Idempotent. */
   close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
+    void this.#loop.stop();
     this.#deps.roundTrips.measure([]);
   }
 
@@ -64,18 +65,18 @@ export class Regions {
     return all.some(({ region, zone }) => region !== undefined || zone !== undefined);
   }
 
-  #run(): void {
+  #run(): number {
     const { nodeId, location } = this.#options;
-    const { clock, membership, isLeader, roundTrips, locations } = this.#deps;
-    if (!this.#isInUse) {
-      this.#timer = undefined;
+    const { membership, isLeader, roundTrips, locations } = this.#deps;
+    this.#isIdle = !this.#isInUse;
+    if (this.#isIdle) {
       roundTrips.measure([]);
-      return;
+      return Infinity;
     }
-    this.#timer = clock.after(intervalMs, () => this.#run());
     roundTrips.measure(peersToMeasure(membership(), nodeId, isLeader()));
     locations.onAnnounced(nodeId, location);
     this.#checkElectionTimeout();
+    return intervalMs;
   }
 
   #checkElectionTimeout(): void {

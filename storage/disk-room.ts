@@ -7,6 +7,7 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { smallWriteBufferBytes } from '../base/memory-budget.ts';
+import { Wakeup } from '../base/waits.ts';
 import { Ballast, ballastFileBytes } from './disk-ballast.ts';
 import type { DiskBudget } from './disk-budget.ts';
 import { diskBudget } from './disk-budget.ts';
@@ -52,7 +53,7 @@ export class DiskRoom {
   readonly #ballast: Ballast | undefined;
   readonly #listeners = new Set<() => void>();
   /** Each ends one wait early. */
-  readonly #sleepers = new Set<() => void>();
+  readonly #closing: Wakeup;
   #phase: 'starting' | 'running' | 'closed' = 'starting';
   #waitingCount = 0;
   /** Ballast files that the running node has taken since the ballast was last whole. */
@@ -60,6 +61,7 @@ export class DiskRoom {
   #filling: Promise<void> | undefined;
 
   constructor(options: Options, deps: Deps) {
+    this.#closing = new Wakeup(deps.clock);
     const { directory, hasBallast, writeBufferBytesMax = smallWriteBufferBytes } = options;
     const state = `${stateDirectory(directory)}/`;
     this.#directory = directory;
@@ -120,7 +122,7 @@ export class DiskRoom {
           for (const listener of this.#listeners) listener();
           if (await this.#takeBallast(isUrgent)) continue;
           if (this.#phase !== 'running' || waitedMs >= waitMsMax) throw error;
-          await this.#sleep();
+          await this.#closing.wait(pollMs);
         }
       }
     } finally {
@@ -175,7 +177,7 @@ export class DiskRoom {
   /** Fails the writes that wait, so that the node can stop. Idempotent. */
   async close(): Promise<void> {
     this.#phase = 'closed';
-    for (const wake of this.#sleepers) wake();
+    this.#closing.wake();
     await this.#filling;
   }
 
@@ -194,17 +196,5 @@ export class DiskRoom {
       this.#takenCount += 1;
     }
     return (await this.#ballast?.release()) ?? false;
-  }
-
-  async #sleep(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        timer.cancel();
-        this.#sleepers.delete(wake);
-        resolve();
-      };
-      const timer = this.#deps.clock.after(pollMs, wake);
-      this.#sleepers.add(wake);
-    });
   }
 }

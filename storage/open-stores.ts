@@ -12,6 +12,7 @@ import { asLogIndex } from '../base/brand.ts';
 import type { Clock } from '../base/clock.ts';
 import { assertNever } from '../base/invariant.ts';
 import type { Logger } from '../base/logger.ts';
+import { nextTurn } from '../base/waits.ts';
 import type { EntryId } from '../raft/index.ts';
 import type { Disk } from './disk/disk.ts';
 import { DamagedLogError, UnrepairableError } from './errors.ts';
@@ -100,7 +101,7 @@ async function replay(log: Wal, stateMachine: KvStateMachine, clock: Clock): Pro
   while (stateMachine.lastApplied + 1 < end) {
     const start = asLogIndex(stateMachine.lastApplied + 1);
     await replayEntries(stateMachine, log.entries({ start, end, bytesMax: replayBytesMax }));
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
   }
 }
 

@@ -1,4 +1,5 @@
 /** The regular checks of a running member: whether it was removed and, with `auto-heal`, what there is to heal. */
+import { repeat } from '../../base/loop.ts';
 import { BootstrapError } from '../../api/index.ts';
 import { MemberHealer } from '../../service/index.ts';
 import {
@@ -40,39 +41,34 @@ export function startHealing(
   const { self, node, standing } = parts;
   const { clusterId, nodeId } = self;
   if (ports.listen === undefined || !parts.runs('healing')) return undefined;
-  repeat(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
-  repeat(stopIfRemoved(ports, parts), ports);
-  if (settings.exitsIfRemoved === true) repeat(failIfRemoved(ports, parts), ports);
+  startCheck(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
+  startCheck(stopIfRemoved(ports, parts), ports);
+  if (settings.exitsIfRemoved === true) startCheck(failIfRemoved(ports, parts), ports);
   if (settings.autoHeal !== true) return undefined;
   const healer = new MemberHealer(settings, { ...parts, clock });
   healer.onAnnounced(nodeId, settings.peerAddress);
-  repeat(async () => await healer.replaceDead(), ports);
-  repeat(async () => await healer.recordMoves(), ports);
+  startCheck(async () => await healer.replaceDead(), ports);
+  startCheck(async () => await healer.recordMoves(), ports);
   for (const checkOf of [failIfUnusable, noteVoters, pruneCopies])
-    repeat(checkOf(ports, parts), ports);
+    startCheck(checkOf(ports, parts), ports);
   return healer;
 }
 
 /** Each check has its own timer, so that a hung disk or a slow peer delays no other. */
-function repeat(check: Check, { clock, logger, opened, onFatal }: NodePorts): void {
-  let isClosed = false;
-  const run = async (): Promise<void> => {
-    let pauseMs = checkMs;
+function startCheck(check: Check, ports: NodePorts): void {
+  const step = async (): Promise<number> => {
     try {
       await check();
+      return checkMs;
     } catch (error) {
       if (!(error instanceof IoError)) throw error;
-      logger.warn({ err: error }, 'could not update the data directory; trying again later');
-      pauseMs = retryMs;
+      ports.logger.warn({ err: error }, 'could not update the data directory; trying again later');
+      return retryMs;
     }
-    if (!isClosed) timer = clock.after(pauseMs, start);
   };
-  const start = (): void => void run().catch(onFatal);
-  let timer = clock.after(0, start);
-  opened.add(() => {
-    isClosed = true;
-    timer.cancel();
-  });
+  const loop = repeat(ports, step);
+  // A hung check must not delay the close either.
+  ports.opened.add(() => void loop.stop());
 }
 
 /** The process keeps running: a supervisor would restart it without end, and its status says what has happened. */

@@ -2,7 +2,7 @@
 import { describeSnapshot, ownImpairment } from '../../api/index.ts';
 import type { DiskHealth, NodeHealth, UnreadyCause } from '../../api/index.ts';
 import type { NodeId } from '../../base/brand.ts';
-import type { Timer } from '../../base/clock.ts';
+import { repeat, type Loop } from '../../base/loop.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { CoreStatus, Membership, RaftNode } from '../../raft/index.ts';
 import { DiskWatch } from './disk-watch.ts';
@@ -61,7 +61,7 @@ function explain(cause: OwnCause, snapshot: NodeHealth['snapshot']): string {
 export class HealthMonitor {
   readonly #deps: HealthDeps;
   readonly #disk: DiskWatch;
-  #timer: Timer | undefined;
+  #loop: Loop | undefined;
   #reported: NodeHealth | undefined;
   #isStopping = false;
   /** A sample since the last check differed from `#reported`. Its caller may have passed it to a watcher. */
@@ -82,15 +82,17 @@ export class HealthMonitor {
 
   /** Begins the periodic checks and probes. */
   start(): void {
-    this.#timer = this.#deps.clock.after(checkMs, () => {
-      this.start();
-      const core = this.#deps.node.status();
-      const health = this.sample(core);
-      this.#disk.probeIfIdle(core);
-      // Heartbeats prove the state current only while the leader holds its lease.
-      if ((health.lagMs ?? Infinity) > core.leaderTimeoutMs) this.#tryStrongRead();
-      this.#report(health);
-    });
+    this.#loop = repeat(this.#deps, () => this.#check(), checkMs);
+  }
+
+  #check(): number {
+    const core = this.#deps.node.status();
+    const health = this.sample(core);
+    this.#disk.probeIfIdle(core);
+    // Heartbeats prove the state current only while the leader holds its lease.
+    if ((health.lagMs ?? Infinity) > core.leaderTimeoutMs) this.#tryStrongRead();
+    this.#report(health);
+    return checkMs;
   }
 
   /** At the last check. */
@@ -147,7 +149,7 @@ export class HealthMonitor {
   stop(): void {
     if (this.#isStopping) return;
     this.#isStopping = true;
-    this.#timer?.cancel();
+    void this.#loop?.stop();
     this.#deps.onChange();
   }
 

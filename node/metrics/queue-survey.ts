@@ -1,5 +1,6 @@
 /** Reads the depth and age of the queues for scrapes, with bounded work and a bounded number of results. A database is read again only if it has changed. */
 import type { Clock } from '../../base/clock.ts';
+import { within } from '../../base/waits.ts';
 import {
   ChangeCursor,
   decodeQueueKey,
@@ -74,14 +75,8 @@ export class QueueSurvey {
   async latest(): Promise<SurveyedQueues | undefined> {
     const { clock } = this.#deps;
     if (clock.monotonic() >= this.#reusedUntil && !this.#isClosed) {
-      const running = (this.#running ??= this.#refresh());
-      await new Promise<void>((resolve) => {
-        const timer = clock.after(waitMsMax, resolve);
-        void running.then(() => {
-          timer.cancel();
-          resolve();
-        });
-      });
+      this.#running ??= this.#refresh();
+      await within(clock, waitMsMax, this.#running);
     }
     return this.#latest;
   }

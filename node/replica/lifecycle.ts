@@ -4,9 +4,10 @@
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { repeat, type Loop } from '../../base/loop.ts';
 import { PeerRefusedError } from '../../api/index.ts';
 import type { ReplicaReport, ReplicaStanding } from '../../service/index.ts';
 import type { RaftNode } from '../../raft/index.ts';
@@ -57,12 +58,12 @@ export class ReplicaLifecycle {
   /** The join addresses that belonged to another cluster when they were last asked. */
   readonly #refusing = new Set<string>();
   #askCount = 0;
-  #timer: Timer;
+  readonly #loop: Loop;
 
   constructor(deps: ReplicaLifecycleDeps) {
     this.#deps = deps;
     this.#freshAsOf = deps.clock.monotonic();
-    this.#timer = deps.clock.after(checkMs, () => this.#check());
+    this.#loop = repeat(deps, () => this.#check(), checkMs);
   }
 
   /** Until then, the replica must serve nothing from its state without asking the leader. */
@@ -72,7 +73,7 @@ export class ReplicaLifecycle {
 
   /** Ends the checks. Idempotent. */
   stop(): void {
-    this.#timer.cancel();
+    void this.#loop.stop();
     this.#isStopped = true;
     this.#askCount = 0;
   }
@@ -93,13 +94,12 @@ export class ReplicaLifecycle {
     logger.warn({}, 'could not leave the cluster in time; the leader will remove this replica');
   }
 
-  #check(): void {
+  #check(): number {
     const { self, node, clock, onCurrent, onFatal } = this.#deps;
     if (node.isFenced) {
       this.#end("this replica's state has diverged from the cluster");
-      return;
+      return Infinity;
     }
-    this.#timer = clock.after(checkMs, () => this.#check());
     const ageMs = node.ageMs() ?? Infinity;
     const now = clock.monotonic();
     this.#freshAsOf = Math.max(this.#freshAsOf, now - ageMs);
@@ -110,6 +110,7 @@ export class ReplicaLifecycle {
       onCurrent();
     }
     if (timeouts > doubtedAge && now >= this.#askAt) this.#askLeader().catch(onFatal);
+    return checkMs;
   }
 
   async #askLeader(): Promise<void> {

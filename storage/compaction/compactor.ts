@@ -9,6 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { DiskRoom } from '../disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import { checkTable } from '../engine/table-check.ts';
@@ -440,7 +441,7 @@ export class Compactor {
   readonly #breathe = async (): Promise<void> => {
     const { clock, engine } = this.#deps;
     if (clock.monotonic() >= this.#turnEndsAt) {
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      await nextTurn(clock);
       this.#turnEndsAt = clock.monotonic() + turnMs;
     }
     if (this.#isInterrupted || engine() !== this.#engine) throw new Interrupted();

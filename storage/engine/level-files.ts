@@ -4,6 +4,7 @@
  * and a compaction gives a damaged block a valid checksum.
  */
 import type { Clock } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { measureFiles } from '../disk/file-sizes.ts';
 import { damage } from '../errors.ts';
@@ -129,7 +130,7 @@ async function checkTables(
     for await (const bytes of checkTable(path, { disk, chunkBytes })) {
       leftBytes -= bytes;
       onRead?.(bytes);
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      await nextTurn(clock);
     }
   }
 }

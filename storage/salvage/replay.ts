@@ -1,6 +1,7 @@
 /** Applies the rest of the Raft log to a salvaged state, and adds the keys whose outcome the damage may have changed. */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { nextTurn } from '../../base/waits.ts';
 import { IoError, NewerVersionError, UnknownFormatError } from '../errors.ts';
 import { commandOf } from '../kv/command-codec.ts';
 import type { AtomicCommand, CommandResult } from '../kv/model/command.ts';
@@ -54,7 +55,7 @@ export async function replayLog(
         addDoubts(machine.catalog.slots.resolve(command), result, losses);
     }
     if (machine.isFull) await machine.whenDrained();
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
     signal?.throwIfAborted();
   }
 }

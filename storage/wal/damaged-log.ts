@@ -4,6 +4,7 @@
  */
 import type { LogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import { readPastBadSectors } from '../disk/unreadable.ts';
@@ -84,7 +85,7 @@ export class DamagedLog {
         const file = await disk.open(`${directory}/${name}`, { create: false });
         log.segments.push({ number, file });
         log.#scan({ number, file }, await file.size(), owner);
-        await new Promise<void>((resolve) => clock.soon(resolve));
+        await nextTurn(clock);
       }
       log.isProven = log.#durableFrame <= log.lastFrame && (await log.#isEndKnown());
       return log;

@@ -13,6 +13,7 @@
 import { asLogIndex, asTerm } from '../../base/brand.ts';
 import type { LogIndex, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import { decodeMembership } from '../../raft/index.ts';
 import type {
   Entry,
@@ -433,7 +434,7 @@ class Scan {
     this.#bytesThisTurn += bytes;
     if (this.#bytesThisTurn >= TURN_BYTES) {
       this.#bytesThisTurn = 0;
-      await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
+      await nextTurn(this.#deps.clock);
     }
   }
 }

@@ -2,6 +2,17 @@
  * A spool on disk (S-30). Each file is named after the index of its first entry, and holds batch frames of the log. A
  * frame's hard state has the term by which its entries were committed. Memory holds one number for each file, and a
  * start reads only the last file.
+ *
+ * Example: a follower receives a snapshot at index 1000, which takes an hour. Meanwhile the leader commits up to 9000, and
+ * compacts its log. Without a spool the installed snapshot would be too old for that log, and the follower would need
+ * another snapshot, without end.
+ *
+ *     startAfter(1000)               range (1000, 1000], no file
+ *     append(1001..5000)             file 1001, which is now full
+ *     append(5001..9000)             file 5001; range (1000, 9000]
+ *     a crash tears the last frame   `open` removes file 5001; range (1000, 5000], and the leader sends from 5001
+ *     read(1001)                     after the install: 1001..5000, which the node appends to its log
+ *     startAfter(5000)               removes file 1001, once a later file exists
  */
 import { asLogIndex, asTerm } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';

@@ -1,5 +1,6 @@
 /** Replaces the pointers in a scan with their values, a bounded amount at a time. */
 import type { Clock } from '../../../base/clock.ts';
+import { nextTurn } from '../../../base/waits.ts';
 import { fetchesAtOnceMax, type EngineIterator } from '../engine.ts';
 import { isPointer, placeOf } from './value-index.ts';
 
@@ -21,7 +22,7 @@ export function resolvingIterator(stored: EngineIterator, deps: Deps): EngineIte
   let pending: readonly Pair[] = [];
   return {
     next: async (countMax) => {
-      if (pending.length > 0) await new Promise<void>((resolve) => deps.clock.soon(resolve));
+      if (pending.length > 0) await nextTurn(deps.clock);
       else {
         const pairs = await stored.next(countMax);
         if (!pairs.some((pair) => isPointer(pair[1]))) return pairs;
