@@ -1,15 +1,15 @@
 /** The background jobs that act while this node leads. A new job is one more entry in the list, and a row in kinds.ts. */
 import { locationOf } from '../raft/index.ts';
-import type { CoreEvent } from '../raft/index.ts';
+import type { CoreEvent, Entry } from '../raft/index.ts';
+import { fetchLogPart } from '../rpc/index.ts';
 import {
   ContinuousBackup,
   LocationKeeper,
   ReplicaKeeper,
   VersionKeeper,
 } from '../service/index.ts';
-import { levelFreezer, startSweepers, stateDirectory } from '../storage/index.ts';
+import { levelFreezer, otherVoters, startSweepers, stateDirectory } from '../storage/index.ts';
 import type { LeaderJobName } from './kinds.ts';
-import { readPeerLog } from './peer-log.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 import { Regions } from './regions.ts';
 
@@ -132,4 +132,24 @@ function on(kinds: readonly CoreEvent['kind'][], wake: () => void): Job['onEvent
   return ({ kind }) => {
     if (kinds.includes(kind)) wake();
   };
+}
+
+/**
+ * For a leader that got the committed entries from `index` on only as a snapshot. Returns some of them; none if no voter
+ * has them, and undefined if a voter may have them later.
+ */
+async function readPeerLog(
+  index: number,
+  { clock, dialer: { callPeer } }: NodePorts,
+  { self: { clusterId, nodeId }, membership }: CoreParts,
+): Promise<readonly Entry[] | undefined> {
+  let isFinal = true;
+  for (const address of otherVoters(membership(), nodeId)) {
+    const part = await fetchLogPart({ address, clusterId, nodeId, index }, { clock, callPeer });
+    if (part === 'declined') continue;
+    const committed = part?.entries.filter((entry) => entry.index <= part.committed.index) ?? [];
+    if (committed.length > 0) return committed;
+    isFinal &&= part?.entries.length === 0;
+  }
+  return isFinal ? [] : undefined;
 }

@@ -44,7 +44,7 @@ export async function recallPromise(
   );
   let storing: Promise<void> | undefined;
   const timer = clock.after(storedMs, () => {
-    // The longer value is safe to keep.
+    // If the longer value stays, the next start only waits longer before it votes.
     storing = storeTimeout(dataDir, ms).catch((error: unknown) =>
       logger.warn({ reason: String(error) }, 'cannot store the election timeout'),
     );

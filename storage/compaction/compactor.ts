@@ -53,8 +53,8 @@ const checkChunkBytes = 128 * 1024;
 /** A range that holds no key. Compacting it flushes the memtable and deletes obsolete tables. */
 const noKeys = { first: '\u0100', last: '\u0100' };
 
-/** The progress of the last requested compaction. Sizes are those of the state directory. */
-type CompactionProgress = {
+/** The status of the last requested compaction. Sizes are those of the state directory. */
+type CompactionStatus = {
   readonly isRunning: boolean;
   readonly beforeBytes: number;
   readonly afterBytes: number;
@@ -131,7 +131,7 @@ export class Compactor {
     this.#followReads();
   }
 
-  get progress(): CompactionProgress {
+  get progress(): CompactionStatus {
     return this.#progress;
   }
 

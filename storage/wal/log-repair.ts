@@ -152,7 +152,8 @@ function findRemedy(
   const lost = outline.findId(index);
   const isUncommitted = lost !== undefined && index > outline.hardState.commitIndex;
   if (isUncommitted && parts.some((part) => rulesOut(part, lost))) return { kind: 'truncate' };
-  // The node will need a snapshot and cannot lead (S-12), so it must be able to vote for that peer.
+  // The node will need a snapshot and cannot lead (S-12). If the peer's log were older, the node would not vote for
+  // the peer either, and the two could elect no leader to send that snapshot.
   const start = parts.find(
     (part) => (part.start?.base.index ?? 0) >= index && isUpToDate(part.last, outline.last),
   )?.start;

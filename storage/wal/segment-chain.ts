@@ -286,7 +286,7 @@ export class SegmentChain {
     const chain = this.#encode(frames, bytes);
     const startedAt = this.#deps.clock.monotonic();
     try {
-      // Apart from the sync, whose failure would end the process (W-12).
+      // A write that also syncs could not be repeated on a full disk: a failed sync ends the process (W-12).
       await active.file.write(bytes, active.position, { mayWait: false });
     } catch (error) {
       if (!isNoSpace(error)) throw error;
@@ -391,7 +391,8 @@ export class SegmentChain {
       throw error;
     }
     this.syncedAt = this.#deps.clock.monotonic();
-    // Only now: recovery cannot find the hinted frame until the file is published.
+    // Only now: after a crash before the file is published, a hint would name a frame that recovery cannot find, and
+    // an intact log would count as damaged.
     this.#noteDurable();
     this.#files.set(number, file);
     this.#sizes.set(old.number, old.position);

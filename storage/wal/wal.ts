@@ -200,7 +200,8 @@ export class Wal implements LogStore {
         }
       }
       active = await rewriteSegment(source, disk).catch(rethrowAsLogDamage);
-      // Only now: the file that superseded them may not have had a durable name, but its copy does.
+      // Only now: the file that superseded them may not have had a durable name, so a power cut could have taken both
+      // that file and these. Its copy has a durable name.
       for (const file of log.superseded) {
         await file.close();
         await disk.remove(file.path);
