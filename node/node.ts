@@ -35,11 +35,6 @@ export type NodeParts = CoreParts & {
   readonly compaction: CompactionPort;
   readonly scrub: ScrubPort;
   readonly sweepDue: LeaderJobs['sweepDue'];
-  /** The reads that this node has served and not yet added to the cluster's total. */
-  readonly unreportedReads: (database: number) => number;
-  /** The requests that this node has refused for a limit on rate. */
-  readonly refusedCount: (database: number) => number;
-  readonly refusedDatabases: () => readonly number[];
   /** True while the rest of the disk is kept for the other databases. */
   readonly refusesLargestDatabase: () => boolean;
   readonly isSalvaged: boolean;
@@ -100,9 +95,6 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
     scrub: jobs.damageCare.scrub,
     sweepDue,
     isSalvaged: dataDir.isSalvaged,
-    unreportedReads: (database) => gateway.reads.unreported.get(database) ?? 0,
-    refusedCount: (database) => gateway.refusedCount(database),
-    refusedDatabases: () => gateway.refusedDatabases,
     refusesLargestDatabase: () => diskCare.isCrowded() && usage.largestOfSeveral() !== undefined,
     health: () => health.sample(),
     receive,

@@ -52,7 +52,7 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
   const databases = new DatabaseSampler({
     catalog: () => stateMachine.catalog,
     sampleOf: (database, isLeader) => sampleDatabase(parts, database, isLeader),
-    inUse: () => [...streams.databases, ...parts.refusedDatabases()],
+    inUse: () => [...streams.databases, ...parts.gateway.refusedDatabases],
   });
   const tokenHash = watchMetricsToken(config, deps);
   return {
@@ -123,7 +123,7 @@ function sampleDatabase(
     usage: isLeader ? parts.usage.usageOf(database) : undefined,
     quota: usage.quotaOf(database),
     tokens: catalog.countTokens(database),
-    rateLimited: parts.refusedCount(database),
+    rateLimited: parts.gateway.refusedCount(database),
     streams: watches + changeFeeds + consumers,
   };
 }

@@ -67,7 +67,8 @@ export function startAccess(
     usage: {
       usageOf: (database) => {
         const known = parts.usage.usageOf(database, { withResults: true });
-        return { ...known, reads: known.reads + parts.unreportedReads(database) };
+        const unreported = parts.gateway.reads.unreported.get(database) ?? 0;
+        return { ...known, reads: known.reads + unreported };
       },
       quotaOf: (database) => parts.stores.stateMachine.usage.quotaOf(database),
       awaitsFirstSize: (database) =>

@@ -9,6 +9,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import { logLines } from '../../base/pinned-messages.ts';
+import { Wakeup } from '../../base/waits.ts';
 import { needsNewIdentity } from '../../node/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
 import {
@@ -129,11 +130,12 @@ class Run {
   readonly #failed = new AbortController();
   #damage: CorruptionError | undefined;
   /** Ends `waitForCopy`. */
-  #endWait: (() => void) | undefined;
+  readonly #copyWait: Wakeup;
 
   constructor(config: NodeConfig, deps: RunDeps) {
     this.#config = config;
     this.#deps = deps;
+    this.#copyWait = new Wakeup(deps.clock);
   }
 
   /** Includes reloaded credentials, so that the next run does not restore withdrawn ones. */
@@ -168,7 +170,7 @@ class Run {
         logger.warn({}, 'the outdated state leaves no room for a snapshot');
       else logger.error({ err: error }, 'the state is damaged');
       this.#damage = error;
-      this.#endWait?.();
+      this.#copyWait.wake();
       this.#failed.abort();
     }
   };
@@ -214,16 +216,9 @@ class Run {
 
   /** Meanwhile the peer port stays open, because the peers may need this node's copies of other records. */
   async #waitForCopy(): Promise<void> {
-    const { signal } = this.#deps;
-    if (!isUnderRepair(this.#damage) || signal.aborted) return;
-    const { repair } = this.#damage;
-    const end = (): void => this.#endWait?.();
-    await new Promise<void>((resolve) => {
-      this.#endWait = resolve;
-      signal.addEventListener('abort', end);
-      void repair.then(end);
-    });
-    signal.removeEventListener('abort', end);
+    if (!isUnderRepair(this.#damage)) return;
+    void this.#damage.repair.then(() => this.#copyWait.wake());
+    await this.#copyWait.wait(Infinity, this.#deps.signal);
   }
 
   /** A leader first transfers leadership, which also gives its successor the whole log. */

@@ -16,7 +16,7 @@ import type { Replica } from '../replica/wiring.ts';
 import type { SnapshotIntake } from '../snapshot-intake.ts';
 import { unlessAbandoned, type StoredParts } from '../stores.ts';
 import type { RunningCore } from './core.ts';
-import { Late, type LateParts } from './late.ts';
+import type { LateParts } from './late.ts';
 
 export type RunningJobs = {
   readonly leaderJobs: LeaderJobs;
@@ -59,7 +59,6 @@ export function startJobs(
   opened.add(followRebuild(damagedStates, { node, disk, clock, logger, onFatal }, settings));
   const keepsBackup = (): boolean => backup.kept?.isEmpty === false;
   const diskCare = late.diskCare.set(startDiskCare(settings, ports, core, keepsBackup));
-  const lateRelay = new Late<Relay>();
   const health = startHealth(settings, ports, {
     ...core,
     hasState: parts.hasState,
@@ -68,7 +67,7 @@ export function startJobs(
     isolationReason: () => late.groups.part.context.isolationReason,
     onChange: () => {
       ports.onHealthChange?.();
-      lateRelay.part.reportHealth();
+      late.relay.part.reportHealth();
     },
   });
   late.health.set(health);
@@ -86,7 +85,7 @@ export function startJobs(
     onRefusal: (error) => requests.operations.unknown.reject(error),
   });
   opened.add(() => relay.close());
-  lateRelay.set(relay);
+  late.relay.set(relay);
   leaderJobs.startSweeps();
   const reportMs = runs('read_reports') ? (settings.limits?.readReportMs ?? readReportMs) : 0;
   const reporter =

@@ -1,6 +1,7 @@
 /** The few places where a part of a node calls a part that starts after it. */
 import { invariant } from '../../base/invariant.ts';
 import type { RaftNode } from '../../raft/index.ts';
+import type { Relay } from '../../rpc/index.ts';
 import type { Groups, RequestGateway } from '../../service/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Applied } from '../../storage/index.ts';
@@ -32,5 +33,6 @@ export class LateParts {
   readonly diskCare = new Late<DiskCare>();
   readonly health = new Late<HealthMonitor>();
   readonly groups = new Late<Groups>();
+  readonly relay = new Late<Relay>();
   readonly status = new Late<() => NodeStatus>();
 }

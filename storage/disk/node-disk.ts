@@ -28,8 +28,7 @@ import {
   unlink,
   write,
 } from 'node:fs';
-import type { Dirent } from 'node:fs';
-import type { StatsFs } from 'node:fs';
+import type { Dirent, Stats, StatsFs } from 'node:fs';
 import { opendir, realpath } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { codeOf, reasonOf } from '../../base/errors.ts';
@@ -107,26 +106,16 @@ export class NodeDisk implements Disk {
   }
 
   async sizeOf(path: string): Promise<number> {
-    return await new Promise((resolve, reject) => {
-      stat(path, (error, stats) => {
-        if (isFailure(error)) reject(ioError('inspect', path, error));
-        else resolve(stats.size);
-      });
-    });
+    return (await settle<Stats>('inspect', path, (done) => stat(path, done))).size;
   }
 
   async list(directory: string): Promise<readonly string[]> {
-    return await new Promise((resolve, reject) => {
-      readdir(directory, (error, names) => {
-        if (!isFailure(error)) {
-          resolve(names.toSorted());
-        } else if (error.code === 'ENOENT') {
-          resolve([]);
-        } else {
-          reject(ioError('list', directory, error));
-        }
-      });
-    });
+    const names = await settle<string[]>('list', directory, (done) =>
+      readdir(directory, (error, all) =>
+        error?.code === 'ENOENT' ? done(null, []) : done(error, all),
+      ),
+    );
+    return names.toSorted();
   }
 
   async makeDirectory(path: string): Promise<void> {
@@ -174,12 +163,7 @@ export class NodeDisk implements Disk {
   }
 
   async space(path: string): Promise<DiskSpace> {
-    const found = await new Promise<StatsFs>((resolve, reject) => {
-      statfs(path, (error, stats) => {
-        if (isFailure(error)) reject(ioError('inspect', path, error));
-        else resolve(stats);
-      });
-    });
+    const found = await settle<StatsFs>('inspect', path, (done) => statfs(path, done));
     const unit =
       this.#fragmentBytes.get(path) ?? (await findFragmentBytes(path, found, this.#platform));
     this.#fragmentBytes.set(path, unit);
@@ -277,15 +261,8 @@ class NodeFile implements DiskFile {
   }
 
   async size(): Promise<number> {
-    return await new Promise((resolve, reject) => {
-      fstat(this.#descriptor, (error, stats) => {
-        if (!isFailure(error)) {
-          resolve(stats.size);
-        } else {
-          reject(ioError('inspect', this.path, error));
-        }
-      });
-    });
+    return (await settle<Stats>('inspect', this.path, (done) => fstat(this.#descriptor, done)))
+      .size;
   }
 
   async close(): Promise<void> {
@@ -302,15 +279,7 @@ class NodeFile implements DiskFile {
 }
 
 async function openDescriptor(path: string, flags: number): Promise<number> {
-  return await new Promise((resolve, reject) => {
-    open(path, flags, 0o600, (error, descriptor) => {
-      if (!isFailure(error)) {
-        resolve(descriptor);
-      } else {
-        reject(ioError('open', path, error));
-      }
-    });
-  });
+  return await settle('open', path, (done) => open(path, flags, 0o600, done));
 }
 
 /** Removes two files at a time. `rm` queues a call for every file at once, and the log's writes would wait behind them. */
@@ -388,18 +357,16 @@ function shortWrite(path: string, written: number, length: number): IoError {
   return new IoError(`write ${path}: only ${written} of ${length} bytes were written`, { path });
 }
 
-async function settle(
+/** Runs a call of `node:fs`, and turns its failure into an `IoError`. */
+async function settle<Result = void>(
   verb: string,
   path: string,
-  start: (done: (error: Error | null) => void) => void,
-): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    start((error) => {
-      if (!isFailure(error)) {
-        resolve();
-      } else {
-        reject(ioError(verb, path, error));
-      }
+  start: (done: (error: Error | null, result: Result) => void) => void,
+): Promise<Result> {
+  return await new Promise((resolve, reject) => {
+    start((error, result) => {
+      if (isFailure(error)) reject(ioError(verb, path, error));
+      else resolve(result);
     });
   });
 }
