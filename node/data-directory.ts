@@ -37,10 +37,10 @@ import {
   setStateSuspect,
   stateDirectory,
 } from '../storage/index.ts';
-import { systemStats } from './disk-usage.ts';
+import { systemStats } from './disk/disk-usage.ts';
 import { memorySizes } from '../base/memory-budget.ts';
 import type { OpenResources } from './open-resources.ts';
-import { finishSalvage, salvageDirectory } from './salvage.ts';
+import { finishSalvage, salvageDirectory } from './repair/salvage.ts';
 import { isSeeded } from './seed.ts';
 
 /**

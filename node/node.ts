@@ -15,7 +15,7 @@ import { startCore, type RunningCore } from './start/core.ts';
 import { startJobs, type RunningJobs } from './start/jobs.ts';
 import { LateParts } from './start/late.ts';
 import { statusOf } from './status.ts';
-import { openStoredParts, unlessAbandoned, type StoredParts } from './stores.ts';
+import { openStoredParts, unlessAbandoned, type StoredParts } from './start/stores.ts';
 import type { NodeStreams } from './streams.ts';
 
 /** What front ends need of a running node. */
@@ -61,7 +61,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const jobs = startJobs(settings, ports, { ...stored, ...running, requests }, late);
 
   const { core, usage, diskUsage, streams, churn } = running;
-  const { node, gateway } = core;
+  const { node } = core;
   const { stateMachine } = stored.stores;
   const { diskCare, health, groups } = jobs;
   const { versions, backup, sweepDue } = jobs.leaderJobs;

@@ -28,7 +28,7 @@ import type {
 } from '../storage/index.ts';
 import type { DiskStatus } from '../base/node-state.ts';
 import type { DataDirectory } from './data-directory.ts';
-import type { ProcessStats } from './disk-usage.ts';
+import type { ProcessStats } from './disk/disk-usage.ts';
 import type { Runs } from './kinds.ts';
 import type { OpenResources } from './open-resources.ts';
 

@@ -3,7 +3,7 @@ import type { NodeStatus } from '../api/index.ts';
 import { locationOf } from '../raft/index.ts';
 import { compareGroups, describeMembers, describeMembership } from '../service/index.ts';
 import type { ContinuousBackup, Groups } from '../service/index.ts';
-import type { DiskUsage } from './disk-usage.ts';
+import type { DiskUsage } from './disk/disk-usage.ts';
 import type { HealthMonitor } from './health/monitor.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
 

@@ -7,9 +7,10 @@
  * - engine/  an ordered byte map: LevelDB, or memory for tests
  * - compaction/  gives back the space of deleted data
  * - salvage/  builds a new state from what is readable of the last copy
+ * - identity/, space/, repair/  the small files about the node; the disk budget; the scrub, and what follows damage
  * - kv/      the state machine; start at state-machine.ts. kv/model has the commands and the stored forms.
  *
- * The files here lock and open a data directory, reconcile log and state machine, scrub them and repair damage.
+ * The files here lock and open a data directory, and reconcile log and state machine.
  */
 export type { Disk, DiskFile, DiskSpace } from './disk/disk.ts';
 export { replaceFile } from './disk/replace-file.ts';
@@ -21,9 +22,9 @@ export { readUnlessUnreadable } from './disk/unreadable.ts';
 export { makePrivate } from './disk/private-directory.ts';
 export { idOfSharedToken } from './kv/catalog/catalog-record.ts';
 export { Compactor } from './compaction/compactor.ts';
-export { DiskRoom } from './disk-room.ts';
-export { budgetForData, type DiskBudget } from './disk-budget.ts';
-export { DiskMonitor } from './disk-monitor.ts';
+export { DiskRoom } from './space/disk-room.ts';
+export { budgetForData, type DiskBudget } from './space/disk-budget.ts';
+export { DiskMonitor } from './space/disk-monitor.ts';
 export {
   CorruptionError,
   IoError,
@@ -37,20 +38,26 @@ export {
   ViewEndedError,
   WrongOwnerError,
 } from './errors.ts';
-export { readBootstrapRecord, storeBootstrapRecord } from './bootstrap-record.ts';
-export { adoptCluster, findOwner, logDirectory, openIdentity, stateDirectory } from './identity.ts';
-export type { Identity } from './identity.ts';
+export { readBootstrapRecord, storeBootstrapRecord } from './identity/bootstrap-record.ts';
+export {
+  adoptCluster,
+  findOwner,
+  logDirectory,
+  openIdentity,
+  stateDirectory,
+} from './identity/identity.ts';
+export type { Identity } from './identity/identity.ts';
 export { SpoolFiles } from './wal/spool-files.ts';
 export { openStores } from './open-stores.ts';
 export type { OpenStores } from './open-stores.ts';
-export { readPeerStarts, storePeerStarts } from './peer-starts.ts';
-export type { PeerStart, PeerStarts } from './peer-starts.ts';
+export { readPeerStarts, storePeerStarts } from './identity/peer-starts.ts';
+export type { PeerStart, PeerStarts } from './identity/peer-starts.ts';
 export { otherVoters } from './reconcile.ts';
 export { RecordRepair } from './kv/record-repair.ts';
 export type { RecordCopy } from './kv/record-repair.ts';
 export { Losses } from './salvage/losses.ts';
 export { salvageState } from './salvage/salvage-state.ts';
-export { repairTables } from './table-repair.ts';
+export { repairTables } from './repair/table-repair.ts';
 export {
   findRebuildSources,
   finishDroppingState,
@@ -58,7 +65,7 @@ export {
   isStateDamage,
   listDamagedStates,
   setStateAside,
-} from './repair.ts';
+} from './repair/repair.ts';
 export {
   beginSwap,
   discardRecoveryWork,
@@ -73,12 +80,12 @@ export {
   requireStartable,
   storeRecoveryRecord,
   supersededError,
-} from './recovery-files.ts';
-export type { RecoveryRecord } from './recovery-files.ts';
-export { readIdentity } from './identity.ts';
+} from './repair/recovery-files.ts';
+export type { RecoveryRecord } from './repair/recovery-files.ts';
+export { readIdentity } from './identity/identity.ts';
 export { openReadOnlyLog } from './wal/read-only-log.ts';
 export type { ReadOnlyLog } from './wal/read-only-log.ts';
-export { Scrub } from './scrub.ts';
+export { Scrub } from './repair/scrub.ts';
 export {
   ENTRY_FIELDS_BYTES,
   entryChecksum,
@@ -238,8 +245,8 @@ export { clusterVersionOf, costOf, storesMore } from './kv/commands/table.ts';
 export type { StoredBlob } from './kv/read/state-queries.ts';
 export { MassDeletion } from './compaction/mass-deletion.ts';
 export { shippedIndexIn } from './kv/backup/backup-codec.ts';
-export { readStoredTimeout, storeTimeout } from './stored-timeout.ts';
-export { readNote, storeNote } from './member-notes.ts';
+export { readStoredTimeout, storeTimeout } from './identity/stored-timeout.ts';
+export { readNote, storeNote } from './identity/member-notes.ts';
 export {
   finishSetAside,
   listSetAside,
@@ -247,7 +254,7 @@ export {
   pruneSetAside,
   setAside,
   setAsideMax,
-} from './set-aside.ts';
+} from './repair/set-aside.ts';
 export { UsageMeter } from './kv/usage/usage-meter.ts';
 export * from './kv/groups/index.ts';
 export type { Writes } from './kv/effects.ts';
@@ -255,8 +262,13 @@ export type { CatalogResult } from './kv/model/catalog-command.ts';
 export { DamagedLog } from './wal/damaged-log.ts';
 export { repairLog } from './wal/log-repair.ts';
 export type { LogPart } from './wal/outline.ts';
-export { countCrashes, forgetCrashes, isStateSuspect, setStateSuspect } from './crash-count.ts';
-export type { RebuildSources } from './repair.ts';
+export {
+  countCrashes,
+  forgetCrashes,
+  isStateSuspect,
+  setStateSuspect,
+} from './repair/crash-count.ts';
+export type { RebuildSources } from './repair/repair.ts';
 export { hasAllResults } from './kv/load/load-results.ts';
 export { inheritResults, readEarlierResults } from './kv/results/inherited.ts';
 export { knownReplacementOf, resultSpaceOf } from './kv/results/old-replacements.ts';

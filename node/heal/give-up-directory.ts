@@ -23,7 +23,7 @@ import {
   UnrepairableError,
 } from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
-import { membershipCodec } from '../bootstrap.ts';
+import { membershipCodec } from '../start/bootstrap.ts';
 import type { NodeSettings } from '../ports.ts';
 import { askLeader, configuredPeers } from './ask-leader.ts';
 

@@ -9,7 +9,7 @@ import {
   withStreamTimeouts,
 } from '../../rpc/index.ts';
 import type { FetchOutcome, FetchRequest, LocalCluster } from '../../rpc/index.ts';
-import { membershipCodec } from '../bootstrap.ts';
+import { membershipCodec } from '../start/bootstrap.ts';
 import type { Standing } from '../heal/standing.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
 import { SnapshotIntake } from '../snapshot-intake.ts';

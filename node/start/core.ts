@@ -13,12 +13,12 @@ import {
   ScanScheduler,
 } from '../../service/index.ts';
 import { entryChecksum, UsageMeter, type Applied } from '../../storage/index.ts';
-import { DiskUsage } from '../disk-usage.ts';
+import { DiskUsage } from '../disk/disk-usage.ts';
 import { runsOf } from '../kinds.ts';
-import { compactionConfigOf, keptWithinBudget } from '../log-budget.ts';
-import { openPeerClients, type PeerClients } from '../peer-clients.ts';
+import { compactionConfigOf, keptWithinBudget } from '../disk/log-budget.ts';
+import { openPeerClients, type PeerClients } from './peer-clients.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
-import type { StoredParts } from '../stores.ts';
+import type { StoredParts } from './stores.ts';
 import { NodeStreams } from '../streams.ts';
 import type { LateParts } from './late.ts';
 

@@ -2,19 +2,19 @@
 import { Relay, withStreamTimeouts, type RequestMeter } from '../../rpc/index.ts';
 import type { SnapshotSharing } from '../../rpc/index.ts';
 import { ReadReporter, readReportMs, type MemberHealer } from '../../service/index.ts';
-import { startDamageCare } from '../damage-care.ts';
-import { startDiskCare, type DiskCare } from '../disk-care.ts';
+import { startDamageCare } from '../repair/damage-care.ts';
+import { startDiskCare, type DiskCare } from '../disk/disk-care.ts';
 import { findVersionCeiling, startGroups } from '../groups.ts';
 import { startHealing } from '../heal/wiring.ts';
 import { startHealth } from '../health/wiring.ts';
 import { startLeaderJobs, type LeaderJobs } from '../leader-jobs.ts';
-import { watchRoomForSnapshots } from '../outdated-state.ts';
+import { watchRoomForSnapshots } from '../repair/outdated-state.ts';
 import type { NodePorts, NodeSettings } from '../ports.ts';
-import { followRebuild } from '../rebuild.ts';
+import { followRebuild } from '../repair/rebuild.ts';
 import { startReplica, startSnapshotIntake, startSnapshotSharing } from '../replica/wiring.ts';
 import type { Replica } from '../replica/wiring.ts';
 import type { SnapshotIntake } from '../snapshot-intake.ts';
-import { unlessAbandoned, type StoredParts } from '../stores.ts';
+import { unlessAbandoned, type StoredParts } from './stores.ts';
 import type { RunningCore } from './core.ts';
 import type { LateParts } from './late.ts';
 

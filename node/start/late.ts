@@ -5,7 +5,7 @@ import type { Relay } from '../../rpc/index.ts';
 import type { Groups, RequestGateway } from '../../service/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Applied } from '../../storage/index.ts';
-import type { DiskCare } from '../disk-care.ts';
+import type { DiskCare } from '../disk/disk-care.ts';
 import type { HealthMonitor } from '../health/monitor.ts';
 import type { LeaderJobs } from '../leader-jobs.ts';
 import type { Replica } from '../replica/wiring.ts';

@@ -10,7 +10,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
 import { nextTurn } from '../../base/waits.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import { checkTable } from '../engine/table-check.ts';
 import type { KeyRange, Table } from '../engine/table-set.ts';

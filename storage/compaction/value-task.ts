@@ -1,7 +1,7 @@
 /** Collects value garbage in the background, so that writes rarely have to, and when there are none. */
 import type { Clock } from '../../base/clock.ts';
 import type { Backlog, Step, Task } from '../../base/scheduler.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { SurveyedValueFile } from '../engine/value-log/value-collector.ts';
 import { ValueLogEngine } from '../engine/value-log/value-log-engine.ts';

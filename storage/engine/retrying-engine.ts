@@ -4,7 +4,7 @@
  * writing it twice changes nothing.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import { IoError } from '../errors.ts';
 import type { Engine, EngineWrite } from './engine.ts';
 

@@ -23,7 +23,7 @@ import type {
   StateFiles,
   StateMachine,
 } from '../../raft/index.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../engine/engine-directory.ts';
 import { SnapshotRejectedError, ViewEndedError } from '../errors.ts';
 import type { AppliedStateDeps, AppliedStateOptions, Checkpoint } from './applied-state.ts';

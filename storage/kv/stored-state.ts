@@ -2,7 +2,7 @@
 import { asLogIndex, asTerm, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { EngineDirectory } from '../engine/engine-directory.ts';
 import { retryingEngine } from '../engine/retrying-engine.ts';
 import { CorruptionError } from '../errors.ts';

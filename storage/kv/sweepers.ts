@@ -1,5 +1,5 @@
 /** The leader's background cleanup: sessions, expired keys, queue timers, dropped databases, deleted ranges, blobs and indexes. */
-import type { DiskBudget } from '../disk-budget.ts';
+import type { DiskBudget } from '../space/disk-budget.ts';
 import { uploadedBlob } from '../../api/model/index.ts';
 import type { KvStateMachine } from './state-machine.ts';
 import { Sweeper } from './sweeper.ts';

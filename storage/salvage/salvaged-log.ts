@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { Disk } from '../disk/disk.ts';
 import { CorruptionError, UnknownFormatError } from '../errors.ts';
-import { findOwner, logDirectory } from '../identity.ts';
+import { findOwner, logDirectory } from '../identity/identity.ts';
 import { DamagedLog } from '../wal/damaged-log.ts';
 import { openReadOnlyLog } from '../wal/read-only-log.ts';
 

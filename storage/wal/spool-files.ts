@@ -19,7 +19,7 @@ import type { LogIndex } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Entry, SpoolBatch, SpoolStore } from '../../raft/index.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { Disk } from '../disk/disk.ts';
 import { CorruptionError } from '../errors.ts';
 import {

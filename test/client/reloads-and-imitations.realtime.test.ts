@@ -9,7 +9,7 @@ test('a module that is loaded again shares the open directory', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-reload-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   await using kv = await openKv(directory);
-  const again = '../../node/embedded.ts?again';
+  const again = '../../node/embedded/embedded.ts?again';
   const { openEmbeddedNode } = await import(again);
   const deps = { clock: new SystemClock(), random: new SystemRandom() };
   await (await openEmbeddedNode(directory, deps)).close();

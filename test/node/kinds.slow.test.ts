@@ -6,6 +6,8 @@ import { expect, onTestFinished, test } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 const newTask = ['base/scheduler.ts', 'taskUnits = {', "defrag: 'bytes',"];
+const imports =
+  "import type { Task } from './base/scheduler.ts'; import type { LeaderJobName, Runs } from './node/kinds.ts';";
 const rowOf = (columns) => ['node/kinds.ts', 'const tasks = {', `defrag: { ${columns} },`];
 
 /** Compiles `program` with a copy of the table. Each insertion is a file, a place in that file, and a text. */
@@ -21,8 +23,7 @@ function compile(program, ...insertions) {
   }
   writeFileSync(
     join(folder, 'job.ts'),
-    `import type { Task } from './base/scheduler.ts';
-    import type { LeaderJobName, Runs } from './node/kinds.ts';
+    `${imports}
     export function start(runs: Runs, task: (name: Task['name']) => void, lead: (name: LeaderJobName) => void) {
       ${program};
     }`,

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DiskRoom } from '../../storage/disk-room.ts';
+import { DiskRoom } from '../../storage/space/disk-room.ts';
 import { isNoSpace } from '../../storage/disk/no-space.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { IoError } from '../../storage/errors.ts';

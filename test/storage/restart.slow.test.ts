@@ -7,7 +7,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import { silentLogger } from '../../base/logger.ts';
 import type { MemoryEngineContents } from '../../storage/engine/memory-engine.ts';
 import { MemoryEngine } from '../../storage/engine/memory-engine.ts';
-import { adoptCluster, logDirectory, openIdentity } from '../../storage/identity.ts';
+import { adoptCluster, logDirectory, openIdentity } from '../../storage/identity/identity.ts';
 import { encodeCommand } from '../../storage/kv/command-codec.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import type { KvStateMachine } from '../../storage/kv/state-machine.ts';

@@ -7,7 +7,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { DiskPressure } from '../../disk-budget.ts';
+import type { DiskPressure } from '../../space/disk-budget.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { isNoSpace } from '../../disk/no-space.ts';
 import { ViewEndedError } from '../../errors.ts';

@@ -1,6 +1,6 @@
 /** The sizes of the value log that follow its volume. */
-import { diskBudget } from '../../disk-budget.ts';
-import type { DiskPressure } from '../../disk-budget.ts';
+import { diskBudget } from '../../space/disk-budget.ts';
+import type { DiskPressure } from '../../space/disk-budget.ts';
 import type { Disk, DiskSpace } from '../../disk/disk.ts';
 import { measureSpace } from '../../disk/measure-space.ts';
 

@@ -1,6 +1,6 @@
 /** Whether a database fits on the disk of the group that is to load it. */
 import { formatBytes } from '../../../base/format.ts';
-import { diskBudget } from '../../disk-budget.ts';
+import { diskBudget } from '../../space/disk-budget.ts';
 import type { KvStateMachine } from '../state-machine.ts';
 import { SizeScan } from '../usage/size-scan.ts';
 

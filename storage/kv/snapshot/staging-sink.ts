@@ -1,7 +1,7 @@
 /** What the receivers of both forms of a snapshot share. */
 import { encodeMembership } from '../../../raft/index.ts';
 import type { SnapshotChunk, SnapshotMeta, SnapshotSink } from '../../../raft/index.ts';
-import type { DiskRoom } from '../../disk-room.ts';
+import type { DiskRoom } from '../../space/disk-room.ts';
 import type { EngineDirectory, StagedEngine } from '../../engine/engine-directory.ts';
 import { SnapshotRejectedError } from '../../errors.ts';
 import type { CheckpointMark } from '../memtable/checkpoint-mark.ts';

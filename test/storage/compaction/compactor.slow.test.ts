@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
 import type { Task } from '../../../base/scheduler.ts';
-import { diskBudget } from '../../../storage/disk-budget.ts';
+import { diskBudget } from '../../../storage/space/disk-budget.ts';
 import { Compactor } from '../../../storage/compaction/compactor.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
 import type { EngineRange, EngineWrite } from '../../../storage/engine/engine.ts';

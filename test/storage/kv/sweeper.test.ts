@@ -6,7 +6,7 @@ import type { Entry } from '../../../raft/core/types.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import { decodeCommand, encodeCommand } from '../../../storage/kv/command-codec.ts';
 import { Sweeper } from '../../../storage/kv/sweeper.ts';
-import { diskBudget } from '../../../storage/disk-budget.ts';
+import { diskBudget } from '../../../storage/space/disk-budget.ts';
 import { startSweepers } from '../../../storage/kv/sweepers.ts';
 import { DrivenMachine } from '../../support/storage/driven-machine.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';

@@ -1,7 +1,7 @@
 /** Large writes extend their segment instead of replacing zeros (W-3). */
 import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../base/logger.ts';
-import { DiskRoom } from '../../../storage/disk-room.ts';
+import { DiskRoom } from '../../../storage/space/disk-room.ts';
 import { IoError } from '../../../storage/errors.ts';
 import { Wal } from '../../../storage/wal/wal.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';

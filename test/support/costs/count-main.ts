@@ -7,7 +7,7 @@ import { compileFunction } from 'node:vm';
 import { pause } from '../../../base/clock.ts';
 import type { Timer } from '../../../base/clock.ts';
 import type { Kv } from '../../../client/index.ts';
-import type { EmbeddedNode } from '../../../node/embedded-services.ts';
+import type { EmbeddedNode } from '../../../node/embedded/embedded-services.ts';
 import { idioms } from '../../client/costs/idioms.ts';
 import type { Idiom } from '../../client/costs/idioms.ts';
 import { ManualClock } from '../manual-clock.ts';

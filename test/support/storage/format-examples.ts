@@ -1,5 +1,5 @@
 /** The examples in docs/internals/formats.md and golden/format-examples.txt, encoded by the current code. */
-import { storeTimeout } from '../../../storage/stored-timeout.ts';
+import { storeTimeout } from '../../../storage/identity/stored-timeout.ts';
 import { asLogIndex, asNodeId, asTerm, asWallMs } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { encodeMembership } from '../../../raft/index.ts';
@@ -7,9 +7,9 @@ import type { Membership } from '../../../raft/index.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
 import { Generations } from '../../../storage/engine/generations.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
-import { storeBootstrapRecord } from '../../../storage/bootstrap-record.ts';
-import { storePeerStarts } from '../../../storage/peer-starts.ts';
-import { openIdentity } from '../../../storage/identity.ts';
+import { storeBootstrapRecord } from '../../../storage/identity/bootstrap-record.ts';
+import { storePeerStarts } from '../../../storage/identity/peer-starts.ts';
+import { openIdentity } from '../../../storage/identity/identity.ts';
 import { ApplyJournal } from '../../../storage/kv/memtable/apply-journal.ts';
 import { encodeDatabase, encodeToken } from '../../../storage/kv/catalog/catalog-record.ts';
 import { encodeCheckpointMark } from '../../../storage/kv/memtable/checkpoint-mark.ts';

@@ -7,13 +7,13 @@ import { silentLogger } from '../../../base/logger.ts';
 import { bootstrapEntry } from '../../../raft/index.ts';
 import type { Membership } from '../../../raft/index.ts';
 import { NodeDisk } from '../../../storage/disk/node-disk.ts';
-import { storeBootstrapRecord } from '../../../storage/bootstrap-record.ts';
+import { storeBootstrapRecord } from '../../../storage/identity/bootstrap-record.ts';
 import {
   adoptCluster,
   logDirectory,
   openIdentity,
   stateDirectory,
-} from '../../../storage/identity.ts';
+} from '../../../storage/identity/identity.ts';
 import type { Value } from '../../../api/model/index.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
 import { entryChecksum } from '../../../storage/wal/entry-checksum.ts';

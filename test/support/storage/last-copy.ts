@@ -8,7 +8,7 @@ import { serialize } from '../../../api/values/index.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { SystemClock } from '../../../base/system.ts';
 import { Channel, KvorumClient, QueueCalls } from '../../../client/core/index.ts';
-import { startServices } from '../../../node/embedded-services.ts';
+import { startServices } from '../../../node/embedded/embedded-services.ts';
 import { DataDirectory, OpenResources, systemStats } from '../../../node/index.ts';
 import {
   entryChecksum,

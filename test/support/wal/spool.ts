@@ -1,4 +1,4 @@
-import { diskBudget } from '../../../storage/disk-budget.ts';
+import { diskBudget } from '../../../storage/space/disk-budget.ts';
 import { SpoolFiles } from '../../../storage/wal/spool-files.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
 import { makeEntry } from './log-fixtures.ts';

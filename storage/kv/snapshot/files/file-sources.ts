@@ -11,7 +11,7 @@ import type { Clock } from '../../../../base/clock.ts';
 import { KvorumError } from '../../../../base/errors.ts';
 import type { Logger } from '../../../../base/logger.ts';
 import type { SnapshotChunk, SnapshotMeta, SnapshotSource } from '../../../../raft/index.ts';
-import type { DiskRoom } from '../../../disk-room.ts';
+import type { DiskRoom } from '../../../space/disk-room.ts';
 import type { EngineDirectory, LinkedDirectory } from '../../../engine/engine-directory.ts';
 import { StagedFiles } from '../../../engine/staged-files.ts';
 import { CorruptionError, ViewEndedError } from '../../../errors.ts';

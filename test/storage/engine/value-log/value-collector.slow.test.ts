@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
 import { seededRandom } from '../../../../verify/sim/seeded-random.ts';
-import { diskBudget } from '../../../../storage/disk-budget.ts';
+import { diskBudget } from '../../../../storage/space/disk-budget.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
 import { isValueFile } from '../../../../storage/engine/value-log/value-files.ts';
 import { openDiskEngine } from '../../../../storage/engine/value-log/value-log-engine.ts';

@@ -8,7 +8,7 @@ import { DatabaseClearing } from '../../../../storage/kv/catalog/database-cleari
 import { userDataPrefix } from '../../../../storage/kv/model/keyspace.ts';
 import type { RangeScan, Span } from '../../../../storage/kv/read/range-scan.ts';
 import type { StateView } from '../../../../storage/kv/read/reader.ts';
-import { diskBudget } from '../../../../storage/disk-budget.ts';
+import { diskBudget } from '../../../../storage/space/disk-budget.ts';
 import { startSweepers } from '../../../../storage/kv/sweepers.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import {

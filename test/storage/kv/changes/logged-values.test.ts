@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { encodeKey, type Mutation } from '../../../../api/model/index.ts';
 import { ValueTask } from '../../../../storage/compaction/value-task.ts';
-import { diskBudget, type DiskPressure } from '../../../../storage/disk-budget.ts';
+import { diskBudget, type DiskPressure } from '../../../../storage/space/disk-budget.ts';
 import { retryingDisk } from '../../../../storage/disk/retrying-disk.ts';
 import { DamagedRecordError } from '../../../../storage/errors.ts';
 import { NodeDisk, openDiskEngine, type Command, type Disk } from '../../../../storage/index.ts';

@@ -9,7 +9,7 @@ import { asLogIndex, asTerm } from '../../../../base/brand.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import type { SnapshotSink, SnapshotSource } from '../../../../raft/index.ts';
 import { prefersSnapshot } from '../../../../raft/snapshot/log-or-snapshot.ts';
-import { DiskRoom } from '../../../../storage/disk-room.ts';
+import { DiskRoom } from '../../../../storage/space/disk-room.ts';
 import { NodeDisk } from '../../../../storage/disk/node-disk.ts';
 import { maskedCrc32c } from '../../../../storage/engine/leveldb/crc32c.ts';
 import { BlockingBudget } from '../../../../storage/engine/blocking-budget.ts';

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { findRepairedNodes, permitLine } from '../../../../verify/chaos/cluster/find-repairs.ts';
 
 test.each([
-  ['set the damaged state aside', 'storage/repair.ts', 'stateSetAside'],
+  ['set the damaged state aside', 'storage/repair/repair.ts', 'stateSetAside'],
   [
     'keeping the unusable directory until the others have a quorum',
     'node/heal/give-up-directory.ts',
