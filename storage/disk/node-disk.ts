@@ -24,6 +24,7 @@ import {
   rename,
   rm,
   stat,
+  statSync,
   statfs,
   unlink,
   write,
@@ -169,6 +170,10 @@ export class NodeDisk implements Disk {
     this.#fragmentBytes.set(path, unit);
     return { freeBytes: found.bavail * unit, totalBytes: found.blocks * unit };
   }
+}
+
+export function sizeOfSync(path: string): number {
+  return statSync(path).size;
 }
 
 /** Lists a few files of a directory that may have very many, without a long turn of the event loop. */

@@ -4,10 +4,9 @@
  *
  * An edit shows here a moment before LevelDB's readers see it. Its new tables are complete by then.
  */
-import { statSync } from 'node:fs';
 import { lowerBound } from '../../base/lower-bound.ts';
 import type { DiskFile } from '../disk/disk.ts';
-import { NodeDisk } from '../disk/node-disk.ts';
+import { NodeDisk, sizeOfSync } from '../disk/node-disk.ts';
 import { CorruptionError, IoError } from '../errors.ts';
 import { fileName } from './level-directory.ts';
 import { readLevelLog } from './leveldb/level-log.ts';
@@ -79,7 +78,7 @@ export class TableSet {
   /** The size of the log whose writes are the next to become a table. */
   get logBytes(): number {
     try {
-      return statSync(`${this.directory}/${fileName(this.#logNumber, 'log')}`).size;
+      return sizeOfSync(`${this.directory}/${fileName(this.#logNumber, 'log')}`);
     } catch {
       // A flush has just removed the log. LevelDB reports any other error itself.
       return 0;
