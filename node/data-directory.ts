@@ -37,10 +37,10 @@ import {
   setStateSuspect,
   stateDirectory,
 } from '../storage/index.ts';
-import { systemStats } from './disk-usage.ts';
+import { systemStats } from './disk/disk-usage.ts';
 import { memorySizes } from '../base/memory-budget.ts';
 import type { OpenResources } from './open-resources.ts';
-import { finishSalvage, salvageDirectory } from './salvage.ts';
+import { finishSalvage, salvageDirectory } from './repair/salvage.ts';
 import { isSeeded } from './seed.ts';
 
 /**
@@ -180,7 +180,7 @@ export class DataDirectory {
     const openUnchecked = async (path: string): Promise<Engine> => {
       const options = {
         path,
-        isSalvaged,
+        toleratesDamage: isSalvaged,
         cacheBytes: memory.blockCacheBytes,
         writeBufferBytes: room.writeBufferBytes,
         ...openFilesWithin(where.descriptorLimit ?? 0, memory.openTableBytes),

@@ -1,6 +1,7 @@
 /** Reads the depth and age of the queues for scrapes, with bounded work and a bounded number of results. A database is read again only if it has changed. */
 import { asSlot, type Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { within } from '../../base/waits.ts';
 import {
   ChangeCursor,
   decodeQueueKey,
@@ -75,14 +76,8 @@ export class QueueSurvey {
   async latest(): Promise<SurveyedQueues | undefined> {
     const { clock } = this.#deps;
     if (clock.monotonic() >= this.#reusedUntil && !this.#isClosed) {
-      const running = (this.#running ??= this.#refresh());
-      await new Promise<void>((resolve) => {
-        const timer = clock.after(waitMsMax, resolve);
-        void running.then(() => {
-          timer.cancel();
-          resolve();
-        });
-      });
+      this.#running ??= this.#refresh();
+      await within(clock, waitMsMax, this.#running);
     }
     return this.#latest;
   }

@@ -9,7 +9,8 @@ import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Backlog, RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
-import type { DiskRoom } from '../disk-room.ts';
+import { nextTurn } from '../../base/waits.ts';
+import type { DiskRoom } from '../space/disk-room.ts';
 import type { Engine } from '../engine/engine.ts';
 import { checkTable } from '../engine/table-check.ts';
 import type { KeyRange, Table } from '../engine/table-set.ts';
@@ -52,8 +53,8 @@ const checkChunkBytes = 128 * 1024;
 /** A range that holds no key. Compacting it flushes the memtable and deletes obsolete tables. */
 const noKeys = { first: '\u0100', last: '\u0100' };
 
-/** The progress of the last requested compaction. Sizes are those of the state directory. */
-type CompactionProgress = {
+/** The status of the last requested compaction. Sizes are those of the state directory. */
+type CompactionStatus = {
   readonly isRunning: boolean;
   readonly beforeBytes: number;
   readonly afterBytes: number;
@@ -130,7 +131,7 @@ export class Compactor {
     this.#followReads();
   }
 
-  get progress(): CompactionProgress {
+  get progress(): CompactionStatus {
     return this.#progress;
   }
 
@@ -440,7 +441,7 @@ export class Compactor {
   readonly #breathe = async (): Promise<void> => {
     const { clock, engine } = this.#deps;
     if (clock.monotonic() >= this.#turnEndsAt) {
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      await nextTurn(clock);
       this.#turnEndsAt = clock.monotonic() + turnMs;
     }
     if (this.#isInterrupted || engine() !== this.#engine) throw new Interrupted();

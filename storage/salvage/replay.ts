@@ -2,6 +2,7 @@
 import type { Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { nextTurn } from '../../base/waits.ts';
 import { IoError, NewerVersionError, UnknownFormatError } from '../errors.ts';
 import { commandOf } from '../kv/command-codec.ts';
 import type { AtomicCommand, CommandResult } from '../kv/model/command.ts';
@@ -55,7 +56,7 @@ export async function replayLog(
         addDoubts(command, machine.catalog.slots.of(command.database), result, losses);
     }
     if (machine.isFull) await machine.whenDrained();
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
     signal?.throwIfAborted();
   }
 }

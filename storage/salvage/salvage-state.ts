@@ -20,11 +20,11 @@ import { requireLevelClosed } from '../engine/level-lock.ts';
 import { isValueFile } from '../engine/value-log/value-files.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
 import { CorruptionError, IoError, UnrepairableError } from '../errors.ts';
-import { stateDirectory } from '../identity.ts';
+import { stateDirectory } from '../identity/identity.ts';
 import { prefixOf } from '../kv/records/kinds.ts';
 import { patchState } from '../kv/salvage-patches.ts';
 import { KvStateMachine, stateMachineDefaults } from '../kv/state-machine.ts';
-import { listDamagedStates } from '../repair.ts';
+import { listDamagedStates } from '../repair/repair.ts';
 import { LevelCopy } from './level-copy.ts';
 import { surveyLevel, type LevelSurvey } from './level-survey.ts';
 import { Losses } from './losses.ts';
@@ -43,7 +43,7 @@ type Deps = {
   readonly random: Random;
   readonly logger: Logger;
   readonly signal?: AbortSignal | undefined;
-  /** The engine must be opened with `isSalvaged`. */
+  /** The engine must be opened with `toleratesDamage`. */
   readonly openEngine: (path: string) => Promise<Engine>;
 };
 
