@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { nextTurn } from './waits.ts';
 
 const sliceMsMax = 20;
 
@@ -22,7 +23,7 @@ export class TimeSlice {
     const clock = this.#clock;
     const yieldedAt = clock.monotonic();
     if (yieldedAt < this.#endsAt) return;
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
     const now = clock.monotonic();
     this.#endsAt = now + Math.max(this.#msMin, Math.min((now - yieldedAt) / 2, sliceMsMax));
   };

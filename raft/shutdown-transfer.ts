@@ -2,6 +2,7 @@
 import { pause } from '../base/clock.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
+import { within } from '../base/waits.ts';
 import type { RaftNode } from './node.ts';
 
 /**
@@ -26,12 +27,7 @@ type Deps = { readonly clock: Clock; readonly logger: Logger };
 
 /** Releases the read lease and transfers leadership. Resolves at once on a node that has neither. */
 export async function transferBeforeShutdown(node: LeavingNode, deps: Deps): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const timer = deps.clock.after(totalMsMax, resolve);
-    releaseAndTransfer(node, deps)
-      .finally(() => timer.cancel())
-      .then(resolve, reject);
-  });
+  await within(deps.clock, totalMsMax, releaseAndTransfer(node, deps));
 }
 
 async function releaseAndTransfer(node: LeavingNode, deps: Deps): Promise<void> {

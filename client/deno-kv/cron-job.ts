@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
+import { pauseUntilAborted } from '../../base/waits.ts';
 import type { Kv } from '../kv.ts';
 import { handlerNameOption, type ListenerOptions } from '../queue-listener.ts';
 
@@ -64,7 +65,7 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
           throw error;
         }
         print(job, `cannot ${what}, and tries again in ${backoff.ms / 1000} s: ${reason}`);
-        await sleep(clock, backoff.next(), signal);
+        await pauseUntilAborted(clock, backoff.next(), signal);
       }
     }
   }
@@ -82,7 +83,7 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
 
   async function keepDeclared(): Promise<void> {
     while (!signal.aborted) {
-      await sleep(clock, redeclareMs, signal);
+      await pauseUntilAborted(clock, redeclareMs, signal);
       await persist('confirm its schedule', declare);
     }
   }
@@ -105,18 +106,6 @@ export async function runJob(job: Job, { client, clock }: JobDeps): Promise<void
 
 function isMistake(error: unknown): boolean {
   return !(error instanceof KvorumError) || mistakes.has(error.code);
-}
-
-function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = (): void => {
-      timer.cancel();
-      signal.removeEventListener('abort', wake);
-      resolve();
-    };
-    const timer = clock.after(delayMs, wake);
-    signal.addEventListener('abort', wake);
-  });
 }
 
 function print({ name }: Job, text: string): void {

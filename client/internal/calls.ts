@@ -5,6 +5,7 @@ import { invariant } from '../../base/invariant.ts';
 import type { Random } from '../../base/random.ts';
 import { builtIn } from '../../base/real-time.ts';
 import { isError } from '../../base/realms.ts';
+import { nextTurn, within } from '../../base/waits.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
 import { inTurn, isPlaced, unordered, type Placed } from '../order/held-keys.ts';
@@ -270,7 +271,7 @@ export class Calls {
     }
     for (const onClose of this.#onClose) onClose();
     // A write that was waiting for a token fails by itself, and knows that it was not sent.
-    if (this.#departure) await new Promise<void>((resolve) => this.clock.soon(resolve));
+    if (this.#departure) await nextTurn(this.clock);
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(this.#interruptedError());
     const closed = Promise.resolve(this.sender.pacing?.close()).then(() => this.client.close());
@@ -286,13 +287,7 @@ export class Calls {
 
   async #drainConsumers(): Promise<void> {
     if (this.#consumers.size === 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.clock.after(consumerDrainMsMax, resolve);
-      void Promise.allSettled(this.#consumers).then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await within(this.clock, consumerDrainMsMax, Promise.allSettled(this.#consumers));
   }
 
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */

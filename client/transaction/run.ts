@@ -2,6 +2,7 @@
 import { checksMax, turnMsMax } from '../../api/limits.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError } from '../core/errors.ts';
 import { explainRefusedChecks, lacksViewsOrCounts } from '../core/older-nodes.ts';
@@ -233,7 +234,7 @@ export class TransactionRun<T> {
     if (pending.size > 0) {
       // The result may hold these promises, and the code that awaits them may go on to write.
       await Promise.allSettled(pending);
-      await new Promise<void>((resolve) => this.#calls.clock.soon(resolve));
+      await nextTurn(this.#calls.clock);
     }
     const { readFailure, lateUse, callback } = attempt;
     if (callback.mistake !== undefined) throw callback.mistake;

@@ -6,6 +6,7 @@
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { within } from '../../base/waits.ts';
 import {
   Connection,
   HandshakeError,
@@ -117,10 +118,7 @@ export class Link {
     const attempt = this.#attempt;
     this.#dialWaiters += 1;
     try {
-      return await new Promise((resolve, reject) => {
-        const timer = this.#clock.after(timeoutMs, () => resolve(false));
-        attempt.finally(() => timer.cancel()).then(resolve, reject);
-      });
+      return (await within(this.#clock, timeoutMs, attempt)) ?? false;
     } finally {
       this.#dialWaiters -= 1;
     }

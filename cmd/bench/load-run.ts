@@ -5,6 +5,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { Wakeup } from '../../base/waits.ts';
 import type { CallEnd, CallHandler, LoadClient } from '../../net/index.ts';
 import { Tally, type LoadResult, type MeasuredTime } from './tally.ts';
 import type { NextOperation, Operation } from './workload.ts';
@@ -46,7 +47,7 @@ class Run {
   #isFinished = false;
   #callersLeft = 0;
   #inFlight = 0;
-  #drained: () => void = () => undefined;
+  readonly #drained: Wakeup;
   #finish: () => void = () => undefined;
 
   constructor(next: NextOperation, deps: { client: LoadTarget; clock: Clock }) {
@@ -54,6 +55,7 @@ class Run {
     this.#client = deps.client;
     this.#clock = deps.clock;
     this.#tally = new Tally(deps.clock);
+    this.#drained = new Wakeup(deps.clock);
   }
 
   async toEnd(options: LoadOptions): Promise<LoadResult> {
@@ -84,7 +86,7 @@ class Run {
     end.cancel();
     signal?.removeEventListener('abort', onAbort);
     const result = this.#tally.result();
-    await this.#drain();
+    if (this.#inFlight > 0) await this.#drained.wait(drainMsMax);
     return result;
   }
 
@@ -111,7 +113,7 @@ class Run {
   done(caller: Caller, sentMs: number, failure: string | undefined): void {
     this.#inFlight -= 1;
     if (this.#isFinished) {
-      if (this.#inFlight === 0) this.#drained();
+      if (this.#inFlight === 0) this.#drained.wake();
       return;
     }
     if (failure !== undefined) {
@@ -121,17 +123,6 @@ class Run {
     }
     this.#tally.succeed(sentMs);
     this.send(caller);
-  }
-
-  async #drain(): Promise<void> {
-    if (this.#inFlight === 0) return;
-    await new Promise<void>((resolve) => {
-      const timeout = this.#clock.after(drainMsMax, resolve);
-      this.#drained = () => {
-        timeout.cancel();
-        resolve();
-      };
-    });
   }
 
   #reportProgress(onProgress: (operations: number) => void): void {

@@ -5,9 +5,10 @@
 import type { NodeWarning } from '../../api/index.ts';
 import type { PeerInfo } from '../../service/index.ts';
 import type { ClusterId } from '../../base/brand.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { ignoreFailure, KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { repeat, type Loop } from '../../base/loop.ts';
 import type { Lineage, RecoveryCalls } from '../../rpc/index.ts';
 import type { RecoveryRecord } from '../../storage/index.ts';
 
@@ -34,13 +35,13 @@ export class OldMembers {
   readonly #visiting = new Set<string>();
   /** The latest old member that did not stop. */
   #running: { readonly message: string; readonly at: number } | undefined;
-  #timer: Timer | undefined;
+  readonly #searches: Loop;
 
   constructor(clusterId: ClusterId, record: RecoveryRecord, deps: OldMembersDeps) {
     this.#record = record;
     this.#lineage = { clusterId, formerClusterIds: record.formerClusterIds };
     this.#deps = deps;
-    this.#search();
+    this.#searches = repeat(deps, () => this.#search(), this.#search());
   }
 
   /** Set while an old member runs and does not stop. */
@@ -65,16 +66,17 @@ export class OldMembers {
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    void this.#searches.stop();
   }
 
-  #search(): void {
+  /** Returns the delay until the next search. */
+  #search(): number {
     const { clock, memberAddresses } = this.#deps;
-    if (clock.wall() - this.#record.recoveredAt > searchMsMax) return;
+    if (clock.wall() - this.#record.recoveredAt > searchMsMax) return Infinity;
     const current = memberAddresses();
     for (const address of this.#record.formerPeers)
       if (!current.includes(address)) this.#visit(address);
-    this.#timer = clock.after(searchIntervalMs, () => this.#search());
+    return searchIntervalMs;
   }
 
   #visit(address: string): void {

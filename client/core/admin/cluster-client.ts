@@ -1,6 +1,7 @@
 /** The client of the command line, the console and transfers. Its parts connect on demand, all to the same cluster. */
 import type { GroupsOverview, NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
+import { within } from '../../../base/waits.ts';
 import { Channel } from '../../transport/channel.ts';
 import { KvorumClient, type KvorumClientOptions } from '../../transport/client.ts';
 import { ClusterPin } from '../../transport/cluster-pin.ts';
@@ -39,7 +40,7 @@ export class ClusterClient extends KvorumClient {
   /** For the status of members that are not among the endpoints. Never pruned, because a cluster has few addresses. */
   readonly #others = new Map<string, KvorumClient>();
   readonly #narrowed: ClusterClient[] = [];
-  #headStart: Promise<void> | undefined;
+  #headStart: Promise<unknown> | undefined;
 
   constructor(options: KvorumClientOptions, { clock, pin }: Deps) {
     const deps = { clock, pin: pin ?? new ClusterPin(options.endpoints) };
@@ -79,14 +80,7 @@ export class ClusterClient extends KvorumClient {
     const query = (): Promise<NodeStatus> => this.statusNow(endpoint, { timeoutMs, ...options });
     if (this.#headStart !== undefined) return await this.#headStart.then(query);
     const first = query();
-    this.#headStart = new Promise((resolve) => {
-      const timer = this.#deps.clock.after(headStartMs, resolve);
-      const onEnd = (): void => {
-        timer.cancel();
-        resolve();
-      };
-      first.then(onEnd, onEnd);
-    });
+    this.#headStart = within(this.#deps.clock, headStartMs, Promise.allSettled([first]));
     return await first;
   }
 

@@ -2,6 +2,7 @@
  * Consumes a queue with unary calls, for a channel without bidirectional streams. Each `Poll` states the whole
  * subscription, so a load balancer may send each call to another node.
  */
+import { nextTurn, Wakeup } from '../../../base/waits.ts';
 import { type Method } from '../../../api/methods.ts';
 import { queueMethods } from '../../../api/queue-methods.ts';
 import { pollSilenceMsMax } from '../../../api/queue-limits.ts';
@@ -22,13 +23,14 @@ export class PollCall implements ConsumerCall {
   readonly #givenBack: Uint8Array[] = [];
   /** Called when the poll in flight has returned; undefined if there is none. */
   #afterPoll: (() => void)[] | undefined;
-  #wake: (() => void) | undefined;
+  readonly #wakeup: Wakeup;
   #hasEnded = false;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(channel: ClientChannel, deps: ListenCallDeps & ConsumerHandlers) {
     this.#channel = channel;
     this.#deps = deps;
+    this.#wakeup = new Wakeup(deps.clock);
   }
 
   async run(): Promise<void> {
@@ -42,7 +44,7 @@ export class PollCall implements ConsumerCall {
 
   /** The next poll asks the subscription how many are wanted. */
   want(): void {
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   stopDeliveries(): Promise<void> {
@@ -54,7 +56,7 @@ export class PollCall implements ConsumerCall {
 
   giveBack(delivery: Uint8Array): void {
     this.#givenBack.push(delivery);
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   async settle(settle: ISettle): Promise<boolean> {
@@ -63,14 +65,14 @@ export class PollCall implements ConsumerCall {
       return true;
     } catch (error) {
       this.#failure ??= { error };
-      this.#wake?.();
+      this.#wakeup.wake();
       return false;
     }
   }
 
   end(): void {
     this.#hasEnded = true;
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   /** Returns how many messages it asked for; undefined if it set no limit. */
@@ -93,18 +95,10 @@ export class PollCall implements ConsumerCall {
   /** Lets the handlers take their messages, then waits for up to `ms` unless there is something to say. */
   async #pause(ms: number): Promise<void> {
     const { clock, subscription } = this.#deps;
-    await new Promise<void>((resolve) => {
-      clock.soon(resolve);
-    });
+    await nextTurn(clock);
     const isDue = this.#hasEnded || this.#givenBack.length > 0 || this.#failure !== undefined;
     if (ms === 0 || isDue || subscription().wanted !== 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = clock.after(ms, resolve);
-      this.#wake = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
+    await this.#wakeup.wait(ms);
   }
 
   async #call<Request, Response>(

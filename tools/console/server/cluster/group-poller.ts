@@ -1,9 +1,10 @@
 /** Keeps what each group hears from the others. Asking takes seconds while a group is down, which must delay no poll. */
 import type { GroupsOverview } from '../../../../api/index.ts';
 import type { Clock } from '../../../../base/clock.ts';
+import { within } from '../../../../base/waits.ts';
 import type { GroupView, ListGroups } from '../../../doctor/index.ts';
 import type { Cluster } from '../backend.ts';
-import { freshWaitMs, waitAtMost } from './node-poller.ts';
+import { freshWaitMs } from './node-poller.ts';
 
 /** Each request makes a group call all the others. */
 const refreshMs = 3000;
@@ -38,7 +39,7 @@ export class GroupPoller {
       const { last, isAsking = false } = polled;
       const isDue = last?.leaders !== leaders || this.#clock.monotonic() - last.at >= refreshMs;
       if (isDue && !isAsking)
-        await waitAtMost(this.#ask(group, polled, leaders), freshWaitMs, this.#clock);
+        await within(this.#clock, freshWaitMs, this.#ask(group, polled, leaders));
       return polled.last?.leaders === leaders ? polled.last.overview : undefined;
     };
   }

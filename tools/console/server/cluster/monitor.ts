@@ -3,6 +3,7 @@
  * history reaches back, so a console that nobody uses costs the nodes nothing.
  */
 import type { Clock, Timer } from '../../../../base/clock.ts';
+import { Wakeup } from '../../../../base/waits.ts';
 import { examine, viewGroups } from '../../../doctor/index.ts';
 import type { Cluster, Controls } from '../backend.ts';
 import { describeFailure } from '../errors.ts';
@@ -32,7 +33,7 @@ export class ClusterMonitor {
   readonly #groupPoller: GroupPoller;
   readonly #history = new History();
   readonly #log = new EventLog();
-  readonly #waiting = new Set<() => void>();
+  readonly #changed: Wakeup;
   #snapshot: ClusterSnapshot;
   #groupEndpoints: readonly string[] = [];
   #isPolling = false;
@@ -43,6 +44,7 @@ export class ClusterMonitor {
 
   constructor(deps: MonitorDeps) {
     this.#deps = deps;
+    this.#changed = new Wakeup(deps.clock);
     this.#poller = new NodePoller(deps.cluster, deps.clock);
     this.#groupPoller = new GroupPoller(deps.cluster, deps.clock);
     this.#snapshot = { ...connecting, ...this.#now(), events: [] };
@@ -56,7 +58,7 @@ export class ClusterMonitor {
   async snapshot(): Promise<ClusterSnapshot> {
     const { signal } = this.#deps;
     this.#want();
-    while (!this.#isCurrent && !signal.aborted) await this.#nextChange(signal);
+    while (!this.#isCurrent && !signal.aborted) await this.#changed.wait(Infinity, signal);
     return this.#snapshot;
   }
 
@@ -78,7 +80,7 @@ export class ClusterMonitor {
         lastSample = sample;
         yield { event: 'sample', data: sample };
       }
-      if (snapshot === this.#snapshot) await this.#nextChange(signal);
+      if (snapshot === this.#snapshot) await this.#changed.wait(Infinity, signal);
     }
   }
 
@@ -158,19 +160,6 @@ export class ClusterMonitor {
 
   #publish(snapshot: ClusterSnapshot): void {
     this.#snapshot = snapshot;
-    for (const wake of this.#waiting) wake();
-  }
-
-  async #nextChange(signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return;
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        this.#waiting.delete(wake);
-        signal.removeEventListener('abort', wake);
-        resolve();
-      };
-      this.#waiting.add(wake);
-      signal.addEventListener('abort', wake);
-    });
+    this.#changed.wake();
   }
 }

@@ -1,6 +1,7 @@
 /** Keeps the latest status of each node, so that a node that hangs delays no news of the others. */
 import type { NodeStatus } from '../../../../api/index.ts';
 import type { Clock } from '../../../../base/clock.ts';
+import { within } from '../../../../base/waits.ts';
 import type { Cluster } from '../backend.ts';
 
 /** How long a read waits for a new status before it settles for the last one. */
@@ -36,7 +37,7 @@ export class NodePoller {
     if (node.request === undefined) {
       const done = this.#ask(endpoint, node);
       node.request = { sentAt: this.#clock.monotonic(), done };
-      await waitAtMost(done, node.last === undefined ? silentMs : freshWaitMs, this.#clock);
+      await within(this.#clock, node.last === undefined ? silentMs : freshWaitMs, done);
     }
     const { last, request } = this.#nodes.get(endpoint) ?? node;
     if (last !== undefined && 'error' in last) throw last.error;
@@ -67,14 +68,4 @@ export class NodePoller {
     }
     node.request = undefined;
   }
-}
-
-export async function waitAtMost(done: Promise<void>, waitMs: number, clock: Clock): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const timer = clock.after(waitMs, resolve);
-    void done.then(() => {
-      timer.cancel();
-      resolve();
-    });
-  });
 }
