@@ -1,14 +1,39 @@
-/** Recognizes the responses of a node of any older release to requests that it does not know. */
+/** Recognizes and remembers the refusals of a node of any older release, for requests that it does not know. */
 import type { IndexSelection } from '../../api/model/index.ts';
 import type { Method } from '../../api/methods.ts';
 import { isTopic } from '../../api/model/index.ts';
+import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { lacksFeature } from '../../base/pinned-messages.ts';
 import type { ClientEntry, EnqueueRequest } from './codec/kv-codec.ts';
 import { KvorumCallError, notApplied } from './errors.ts';
 
 /** How long a client remembers that the cluster lacks a feature. An upgrade may have ended by then. */
-export const olderNodesMs = 60_000;
+const olderNodesMs = 60_000;
+
+/** What a client can do without. Beside each feature is the last release that needs its fallback. */
+type Feature =
+  | 'repeatedKeys' // 0.4.0: a batch has each key once, and no expiry
+  | 'viewsAndCounts' // 0.4.0: a transaction reads the latest state, and lists what it counts
+  | 'predecessors'; // 0.5.0: a commit waits until the earlier calls on its keys are over
+
+export class OlderNodes {
+  readonly #clock: Clock;
+  readonly #lacksUntil = new Map<Feature, number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  lacks(feature: Feature): boolean {
+    const until = this.#lacksUntil.get(feature);
+    return until !== undefined && this.#clock.monotonic() < until;
+  }
+
+  onRefused(feature: Feature): void {
+    this.#lacksUntil.set(feature, this.#clock.monotonic() + olderNodesMs);
+  }
+}
 
 function explainOlderNode(cause: KvorumCallError | undefined, what: string): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';

@@ -36,6 +36,7 @@ import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
 import { CurrentUser } from '../core/current-user.ts';
+import { OlderNodes } from '../core/older-nodes.ts';
 import type { ReadOptions } from '../core/reads.ts';
 
 export type CallsDeps = {
@@ -110,8 +111,7 @@ export class Calls {
   readonly callbacks: Callbacks;
   /** Set by the first transaction that lines up. */
   rivals: Rivals | undefined;
-  /** Until this time, transactions use neither views nor count checks, which an older node has refused. */
-  suitsOlderNodesUntil = -Infinity;
+  readonly olderNodes: OlderNodes;
   readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -145,7 +145,8 @@ export class Calls {
     this.random = deps.random;
     const { isolatesRequests = false } = deps;
     this.isolatesRequests = isolatesRequests;
-    this.order = new CallOrder(clock, options.timeoutMs, isolatesRequests);
+    this.olderNodes = new OlderNodes(clock);
+    this.order = new CallOrder(clock, this.olderNodes, options.timeoutMs, isolatesRequests);
     this.connection = deps.connection ?? new Connection(clock);
     this.user = deps.user ?? new CurrentUser(undefined, { clock, timeoutMs: options.timeoutMs });
     this.connection.prober = {

@@ -2,18 +2,18 @@
  * Batches sets or deletes into one request of separate commits: those of one event-loop tick, and those that wait for the
  * same key (A-12). Each gets its own versionstamp, but together they cost one request and one log entry.
  */
-import { fingerprintOf, hexOf } from '../../base/byte-arrays.ts';
-import type { Clock } from '../../base/clock.ts';
+import { hexOf } from '../../base/byte-arrays.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
 import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
-import { olderNodesMs } from '../core/older-nodes.ts';
+import type { OlderNodes } from '../core/older-nodes.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import type { Turn } from '../order/turn.ts';
 import type { Deadline } from './deadline.ts';
+import { countPlain, expires, lacksRepeatedKeys } from './older-batches.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
@@ -43,7 +43,7 @@ type Batch = {
 /** See the class `Calls`. */
 type CommitCalls = {
   readonly order: CallOrder;
-  readonly clock: Clock;
+  readonly olderNodes: OlderNodes;
   deadlineOf(options: object): Deadline;
   inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T>;
   send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome>;
@@ -57,7 +57,6 @@ export class WriteBatcher {
   #open: Batch | undefined;
   /** The batches that gather writes until their predecessors are over, or another commit is made. */
   readonly #gathering = new Set<Turn>();
-  #isOlderUntil = -Infinity;
 
   /** `defer` runs a task when the calls of this tick have been made. Without it, only writes that wait are batched. */
   constructor(calls: CommitCalls, defer?: (task: () => void) => void) {
@@ -170,8 +169,7 @@ export class WriteBatcher {
     let results: Results = [];
     for (let deadline = first; results.length < mutations.length; deadline = calls.deadlineOf({})) {
       const rest = mutations.slice(results.length);
-      const isOlder =
-        this.#isOlderUntil > -Infinity && calls.clock.monotonic() < this.#isOlderUntil;
+      const isOlder = calls.olderNodes.lacks('repeatedKeys');
       const part = rest.slice(0, Math.min(countMax, isOlder ? countPlain(rest) : Infinity));
       // A successor that named one part would overtake the others.
       if (deadline !== first || part.length < rest.length) calls.order.withdraw(turn);
@@ -182,11 +180,7 @@ export class WriteBatcher {
       } catch (error) {
         const failure = isError(error) ? error : new Error(String(error));
         const code = error instanceof KvorumCallError ? error.code : '';
-        if (
-          ['INVALID_REQUEST', 'UPGRADE_REQUIRED'].includes(code) &&
-          countPlain(part) < part.length
-        )
-          this.#isOlderUntil = calls.clock.monotonic() + olderNodesMs;
+        if (lacksRepeatedKeys(code, part)) calls.olderNodes.onRefused('repeatedKeys');
         else if (part.length > 1 && mutationRefusals.includes(code))
           results = results.concat(await this.#sendApart(turn, part, code, failure));
         else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
@@ -237,19 +231,6 @@ function resultsOf(count: number, outcome: AtomicOutcome): Results {
   for (const refusal of refusals) results[refusal.position] = toError(refusal);
   const postponed = refusals.find(({ code }) => code === 'OVERLOADED')?.position ?? 0;
   return postponed > 0 ? results.slice(0, postponed) : results;
-}
-
-/** Returns how many of the first mutations make a request below cluster version 5. */
-function countPlain(mutations: readonly Mutation[]): number {
-  const keys = new Set<number>();
-  const end = mutations.findIndex(
-    (mutation, at) => expires(mutation) || keys.add(fingerprintOf(mutation.key)).size === at,
-  );
-  return end === -1 ? mutations.length : Math.max(1, end);
-}
-
-function expires(mutation: Mutation): boolean {
-  return mutation.kind === 'set' && mutation.expiry !== undefined;
 }
 
 /** Returns the error that the commit would have had outside a batch. */

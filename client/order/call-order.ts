@@ -10,7 +10,7 @@ import { predecessorsMax } from '../../api/limits.ts';
 import type { Predecessor } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isThrottled, isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
-import { lacksPredecessors, olderNodesMs } from '../core/older-nodes.ts';
+import { lacksPredecessors, type OlderNodes } from '../core/older-nodes.ts';
 import type { Deadline } from '../internal/deadline.ts';
 import { WaitingCalls } from '../internal/waiting-calls.ts';
 import { Heartbeats, silenceMs } from './heartbeats.ts';
@@ -29,6 +29,7 @@ const renewalsMax = 32;
 export class CallOrder {
   readonly lines: KeyLines;
   readonly #clock: Clock;
+  readonly #olderNodes: OlderNodes;
   readonly #renewalMs: number;
   /** Only as in workerd, where a promise belongs to one request. There, a waiting call polls. */
   readonly #heartbeats: Heartbeats | undefined;
@@ -38,12 +39,12 @@ export class CallOrder {
   readonly #ready: Turn[] = [];
   /** How long a chain of names may be. A refusal wastes the rest of its chain, so chains then grow only with successes. */
   #depthMax = Infinity;
-  #isOlderUntil = -Infinity;
   #fencedAt = -Infinity;
   #waitCount = 0;
 
-  constructor(clock: Clock, timeoutMs: number, isolatesRequests: boolean) {
+  constructor(clock: Clock, olderNodes: OlderNodes, timeoutMs: number, isolatesRequests: boolean) {
     this.#clock = clock;
+    this.#olderNodes = olderNodes;
     this.#renewalMs = timeoutMs / renewalsMax;
     this.#heartbeats = isolatesRequests
       ? new Heartbeats(clock, (turn) => this.#finish(turn))
@@ -51,7 +52,7 @@ export class CallOrder {
     this.#waiting = new WaitingCalls(clock, lateError);
     this.lines = new KeyLines(
       () => clock.monotonic(),
-      () => this.#keepsOrder,
+      () => !olderNodes.lacks('predecessors'),
     );
   }
 
@@ -97,7 +98,7 @@ export class CallOrder {
     if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
     const isEarly = error.code === 'OUT_OF_ORDER' || isThrottled(error);
     if (isEarly) this.#depthMax = 0;
-    else if (lacksPredecessors(error)) this.#isOlderUntil = this.#clock.monotonic() + olderNodesMs;
+    else if (lacksPredecessors(error)) this.#olderNodes.onRefused('predecessors');
     return isEarly || lacksPredecessors(error);
   }
 
@@ -144,17 +145,13 @@ export class CallOrder {
     if (this.#doubts.size > doubtsMax) this.#finish(oldest);
   }
 
-  get #keepsOrder(): boolean {
-    return this.#isOlderUntil === -Infinity || this.#clock.monotonic() >= this.#isOlderUntil;
-  }
-
   /** Also notes which commits the call must name. */
   #mayStart(turn: Turn): boolean {
     turn.named = undefined;
     turn.depth = 0;
     if (turn.pendingCount === 0) return true;
     if (!turn.mayFollow) return false;
-    if (!this.#keepsOrder) return turn.isLoose;
+    if (this.#olderNodes.lacks('predecessors')) return turn.isLoose;
     turn.named = turn.unsentCount === 0 ? turn.findSent(predecessorsMax) : undefined;
     for (const { depth } of turn.named ?? []) turn.depth = Math.max(turn.depth, depth + 1);
     return turn.named !== undefined && turn.depth <= this.#depthMax;

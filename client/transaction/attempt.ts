@@ -28,7 +28,7 @@ import type { Subject } from './failures.ts';
 import { mayChangeIndex, OwnIndexWrites } from './own-index-writes.ts';
 import { OwnWrites, unreadable, type Overlay } from './own-writes.ts';
 import { passes, rangeOfCheck, ReadSet } from './read-set.ts';
-import { suitsOlderNodes, View } from './view.ts';
+import { View } from './view.ts';
 
 export type Delivery = Parameters<BeginCommit>;
 
@@ -77,7 +77,8 @@ export class Attempt {
 
   constructor(calls: Calls, { limits, listedBefore, isReadOnly, wantsView }: Plan) {
     this.isReadOnly = isReadOnly;
-    this.view = wantsView && !suitsOlderNodes(calls) ? new View(calls, limits) : undefined;
+    this.view =
+      wantsView && !calls.olderNodes.lacks('viewsAndCounts') ? new View(calls, limits) : undefined;
     this.#listedBefore = listedBefore;
     this.#calls = calls;
     this.#limits = limits;
@@ -194,7 +195,8 @@ export class Attempt {
       ({ kind }) => index || kind === 'deleteRange' || kind === 'setVersionstampedKey',
     );
     // Each written key needs a check of its own.
-    if (hasUnknownKeys || own.length > checksMax || suitsOlderNodes(this.#calls)) return undefined;
+    if (hasUnknownKeys || own.length > checksMax || this.#calls.olderNodes.lacks('viewsAndCounts'))
+      return undefined;
     const writes = new OwnWrites(own, this.#calls.codec, true);
     const { keys } = writes;
     const stored = await this.#getStored(keys, undefined);

@@ -18,7 +18,7 @@ import { asNotApplied, failedCondition, selfConflictError, timeoutError } from '
 import type { Conflict, Subject } from './failures.ts';
 import { checksOfCommit, rangeOfCheck } from './read-set.ts';
 import { Rivals, type Place } from './rivals.ts';
-import { isViewLost, noteOlderNode } from './view.ts';
+import { isViewLost } from './view.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
 const backoffFactor = 4;
@@ -120,7 +120,7 @@ export class TransactionRun<T> {
         this.#callbackMs = clock.monotonic() - startedAt;
         result = await this.#conclude(attempt, called);
       } catch (error) {
-        if (isRefusedCount(attempt, error)) noteOlderNode(this.#calls);
+        if (isRefusedCount(attempt, error)) this.#calls.olderNodes.onRefused('viewsAndCounts');
         else if (!isViewLost(error)) throw error;
         continue;
       } finally {

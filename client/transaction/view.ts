@@ -3,7 +3,7 @@ import { viewIdleMsMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { lacksViewsOrCounts, olderNodesMs } from '../core/older-nodes.ts';
+import { lacksViewsOrCounts } from '../core/older-nodes.ts';
 import { inView, type Calls, type ViewedOptions } from '../internal/calls.ts';
 import { unordered } from '../order/held-keys.ts';
 import type { KvCallOptions, KvReadOptions } from '../types.ts';
@@ -11,14 +11,6 @@ import type { KvCallOptions, KvReadOptions } from '../types.ts';
 const keepAliveMs = viewIdleMsMax / 5;
 /** A load balancer may send each try to any node, and only one node has the view. */
 const triesMax = 20;
-
-export function suitsOlderNodes(calls: Calls): boolean {
-  return calls.clock.monotonic() < calls.suitsOlderNodesUntil;
-}
-
-export function noteOlderNode(calls: Calls): void {
-  calls.suitsOlderNodesUntil = calls.clock.monotonic() + olderNodesMs;
-}
 
 export function isViewLost(error: unknown): boolean {
   return error instanceof KvorumCallError && error.code === 'VIEW_NOT_FOUND';
@@ -55,7 +47,7 @@ export class View {
         const isHopeless = !isOlder && this.#handle.isLost === true;
         if (tries < triesMax && !this.#isClosed && !isHopeless) continue;
         if (!isOlder || !(error instanceof KvorumCallError)) throw error;
-        noteOlderNode(this.#calls);
+        this.#calls.olderNodes.onRefused('viewsAndCounts');
         throw Object.assign(error, { code: 'VIEW_NOT_FOUND' });
       }
     }
@@ -76,7 +68,7 @@ export class View {
       this.#keepAlive();
     } catch (error) {
       if (!lacksViewsOrCounts(error)) throw error;
-      noteOlderNode(this.#calls);
+      this.#calls.olderNodes.onRefused('viewsAndCounts');
     }
   }
 

@@ -1,4 +1,7 @@
-/** Keeps a counter in a range below cluster version 5, where `increment` has no bounds. */
+/**
+ * Keeps a counter in a range below cluster version 5, where `increment` has no bounds. The last release that needs this is
+ * 0.4.0. An adapter may get a client of any release, so it cannot ask the client's `OlderNodes`.
+ */
 import { saysBigintOverflow } from '../../../base/pinned-messages.ts';
 import { isError, toObject } from '../../../base/realms.ts';
 import type { AtomicOperation } from '../../atomic-operation.ts';
