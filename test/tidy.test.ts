@@ -161,12 +161,6 @@ const table: readonly {
     reason: 'asynchronous code in the pure core',
   },
   {
-    name: 'the pure core uses no system clock or global randomness',
-    rule: rules.bannedText,
-    bad: sample({ 'raft/core/core.ts': 'const now = performance.now();' }),
-    reason: 'time or randomness',
-  },
-  {
     name: 'the CLI and the client load no server packages at startup',
     rule: rules.eagerServerImports,
     bad: sample({

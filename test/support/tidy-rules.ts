@@ -187,22 +187,11 @@ const folderImports: Readonly<Record<string, Allowed>> = {
 
 /** npm packages per folder. */
 const packages: Readonly<Record<string, Allowed>> = {
-  'protos/gen': [],
-  protos: [],
-  base: [],
-  'raft/core': [],
-  raft: [],
-  storage: [],
-  'storage/disk': [],
-  'storage/wal': [],
   'storage/engine': ['classic-level'],
   'storage/kv': ['croner'],
   'storage/backup': ['@aws-sdk/client-s3', 'age-encryption'],
   net: ['agent-base', 'http-proxy-agent', 'https-proxy-agent'],
   rpc: ['@grpc/grpc-js'],
-  'verify/sim': [],
-  'verify/chaos': [],
-  node: [],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
   'tools/transfer': ['csv-parse', 'libsql'],
@@ -218,63 +207,13 @@ const packages: Readonly<Record<string, Allowed>> = {
   cmd: ['@peculiar/x509', 'commander', 'jose', 'pino', 'reflect-metadata', 'yaml'],
   client: ['express-session', 'jose', 'react', 'unstorage'],
   service: ['jose'],
-  bin: [],
-  examples: [],
   'examples/client': ['kvorum'],
   'examples/game': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
   'examples/guestbook': ['@hono/node-server', 'hono'],
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'pg', 'protobufjs', 'tar', 'valibot'],
-  test: [
-    'vitest',
-    'vite',
-    'typescript',
-    'hono',
-    'valibot',
-    'yaml',
-    '@apidevtools/swagger-parser',
-    '@opentelemetry/api',
-    '@opentelemetry/context-async-hooks',
-    '@opentelemetry/sdk-trace-base',
-    'openapi-typescript-codegen',
-    'eventsource-parser',
-    'axe-core',
-    'playwright-core',
-    'selenium-webdriver',
-    'oidc-provider',
-    '@testing-library/react',
-    'react',
-    'react-dom',
-    'react-test-renderer',
-    'vue',
-    'commander',
-    'esbuild',
-    'express',
-    'express-rate-limit',
-    'express-session',
-    'fast-check',
-    'csv-parse',
-    '@auth/core',
-    '@auth/unstorage-adapter',
-    '@keyv/test-suite',
-    'cache-manager',
-    'keyv4',
-    'keyv6',
-    'keyv',
-    'unstorage',
-    'libsql',
-    'classic-level',
-    '@deno/kv',
-    '@peculiar/x509',
-    'reflect-metadata',
-    'kvorum',
-    'kvorum-client',
-    'kvorum-web',
-    'tar',
-    '@grpc/grpc-js',
-    '@grpc/proto-loader',
-    'protobufjs',
-  ],
+  // knip checks that these are declared and used.
+  test: anything,
   '.': ['vitest'],
 };
 
@@ -521,10 +460,8 @@ const bannedEverywhere: readonly (readonly [RegExp, string])[] = [
   [new RegExp(String.raw`\bTOD\x4f\b(?!\(#\d+\))`), 'a task without an issue number'],
   [new RegExp(String.raw`@ts\x2d(?:ignore|nocheck|expect-error)`), 'a suppressed type error'],
 ];
-const bannedInCore: readonly (readonly [RegExp, string])[] = [
-  [/\basync\b|\bawait\b|\bPromise\b/, 'asynchronous code in the pure core'],
-  [/\bMath\.random\b|\bDate\b|\bperformance\b/, 'time or randomness in the pure core'],
-];
+/** The linter bans the core's other sources of time, randomness and waiting. */
+const bannedInCore = /\basync\b|\bawait\b|\bPromise\b/;
 
 export function bannedText(tree: Tree): readonly string[] {
   return [...tree].flatMap(([path, text]) => {
@@ -532,10 +469,9 @@ export function bannedText(tree: Tree): readonly string[] {
     if (path === 'package-lock.json' || path === 'scripts/build-commonjs.mjs') return [];
     const core = path.startsWith('raft/core/') && path.endsWith('.ts');
     const found = bannedEverywhere.filter(([pattern]) => pattern.test(text));
-    const inCore = core
-      ? bannedInCore.filter(([pattern]) => pattern.test(stripComments(text)))
-      : [];
-    return [...found, ...inCore].map(([pattern, why]) => `${path}: ${why} (${pattern.source})`);
+    if (core && bannedInCore.test(stripComments(text)))
+      found.push([bannedInCore, 'asynchronous code in the pure core']);
+    return found.map(([pattern, why]) => `${path}: ${why} (${pattern.source})`);
   });
 }
 
