@@ -1,5 +1,26 @@
 /** Formats quantities and words for people. */
 
+/** `1 entry`, `1200 entries` */
+export function countOf(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : plural}`;
+}
+
+/** `1 entry`, `1,200 entries` */
+export function longCountOf(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count.toLocaleString('en-US')} ${count === 1 ? noun : plural}`;
+}
+
+/** Returns ISO 8601, or the milliseconds for a time beyond the range of `Date`. */
+export function formatTime(ms: number): string {
+  const date = new Date(ms);
+  return Number.isNaN(date.getTime()) ? String(ms) : date.toISOString();
+}
+
+/** Returns ISO 8601 to the second, or a dash for 0. */
+export function formatShortTime(ms: number): string {
+  return ms === 0 ? '–' : formatTime(ms).replace(/\.\d+Z$/, 'Z');
+}
+
 /** `1.5 MiB` */
 export function formatBytes(bytes: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];

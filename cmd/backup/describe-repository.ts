@@ -1,11 +1,10 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, formatTime, longCountOf } from '../../base/format.ts';
 import { findIntervals, lacksPieces } from '../../storage/backup/index.ts';
 import type { GroupLabel, History, Interval } from '../../storage/backup/index.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';
-import { counted, groupToText, pointToJson, pointToText } from './describe.ts';
+import { groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Result = { readonly text: string; readonly json: object };
 export type ShownHistory = History & {
@@ -94,7 +93,7 @@ function describeHistory(
     title,
     formatTable(['SAVED', 'VERSIONSTAMP', 'DATABASE', 'SIZE', 'ENCRYPTED'], rows, options),
     ...(log.segments > 0
-      ? [`log: ${counted(log.segments, 'segment')}, ${formatBytes(log.bytes)}`]
+      ? [`log: ${longCountOf(log.segments, 'segment')}, ${formatBytes(log.bytes)}`]
       : []),
     ...intervals
       .filter((interval) => interval.segments.length > 0)

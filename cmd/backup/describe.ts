@@ -1,7 +1,6 @@
 /** Describes backups for people and in JSON. */
 import type { ArchiveHeader, GroupLabel } from '../../storage/backup/index.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
-import { formatTimeLeft } from '../../base/format.ts';
+import { formatTime, formatTimeLeft } from '../../base/format.ts';
 
 type Point = { readonly index: number; readonly time: number; readonly stamp?: number | undefined };
 
@@ -53,10 +52,6 @@ export function archiveToText(header: ArchiveHeader, isEncrypted: boolean): stri
     return `the log of ${cluster} from ${pointToText(header.first)} to ${pointToText(header.last)}${how}`;
   const what = header.database ? `database "${header.database.name}" of ${cluster}` : cluster;
   return `${what} as of ${pointToText({ index: header.stamp ?? header.mark.index, time: header.savedAt })}${how}`;
-}
-
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count.toLocaleString('en-US')} ${count === 1 ? noun : plural}`;
 }
 
 /** `total` is an estimate, so work that goes on never shows as complete. */

@@ -1,5 +1,5 @@
 /** `backup list` and `backup verify`. Neither needs a cluster. */
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, longCountOf } from '../../base/format.ts';
 import {
   BackupError,
   byCluster,
@@ -20,7 +20,7 @@ import {
 } from '../../storage/backup/restore/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
-import { archiveToJson, archiveToText, counted } from './describe.ts';
+import { archiveToJson, archiveToText } from './describe.ts';
 import { describeRepository } from './describe-repository.ts';
 import type { ClusterHistories, Result } from './describe-repository.ts';
 import { UsageError } from '../common/errors.ts';
@@ -85,7 +85,9 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
         { kind: 'end' },
       );
       const items =
-        header.kind === 'full' ? counted(count, 'record') : counted(count, 'entry', 'entries');
+        header.kind === 'full'
+          ? longCountOf(count, 'record')
+          : longCountOf(count, 'entry', 'entries');
       return {
         text: `${location} is intact: ${archiveToText(header, isEncrypted)}; ${items}, ${formatBytes(progress.bytes)}${replayed}`,
         json: { location, bytes: progress.bytes, count, ...archiveToJson(header, isEncrypted) },
@@ -124,7 +126,7 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
       const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
       throw new BackupError(
         'CORRUPTION',
-        `${location} has ${counted(problems.length, 'problem')}:${lines.join('')}`,
+        `${location} has ${longCountOf(problems.length, 'problem')}:${lines.join('')}`,
       );
     }
     const { text, json } = describeRepository(

@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { briefReasonOf } from '../../base/errors.ts';
+import { formatTime } from '../../base/format.ts';
 import { generateKey } from '../../storage/backup/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { expandHome } from '../input/path.ts';
 import { UsageError } from '../common/errors.ts';
 import { findGitWarning, ignoreInGit } from '../common/git-ignore.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import type { BackupContext } from './context.ts';
 
 export async function makeKey({ output, clock, io }: BackupContext, file: string): Promise<number> {

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { NodeStatus } from '../../api/index.ts';
 import type { Quota } from '../../api/model/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
+import { longCountOf } from '../../base/format.ts';
 import {
   canContinue,
   chooseQuota,
@@ -25,7 +26,6 @@ import {
 import { adviceAfterReplacement } from '../common/database-names.ts';
 import { warnOfDropped, type Definitions } from '../common/dropped-definitions.ts';
 import type { BackupContext } from './context.ts';
-import { counted } from './describe.ts';
 import { Progress } from './progress.ts';
 import { abortLoad, moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
 import type { DatabaseTarget } from './restore-target.ts';
@@ -107,7 +107,7 @@ function describe(
 ): Pick<Outcome, 'what' | 'next'> {
   const { from, entries, keepsOld, hasQuota } = done;
   const parts = [
-    ...(entries === undefined ? [] : [counted(entries, 'entry', 'entries')]),
+    ...(entries === undefined ? [] : [longCountOf(entries, 'entry', 'entries')]),
     ...(hasQuota ? ['its quota'] : []),
   ];
   const details =

@@ -1,4 +1,5 @@
 /** Finds a database that the end of the backup lacks, or has only as a stand-in (Z-20). */
+import { formatTime } from '../../base/format.ts';
 import { BackupError } from '../../storage/backup/index.ts';
 import {
   findSpans,
@@ -10,7 +11,6 @@ import {
 import type { RestoredState, Span } from '../../storage/backup/restore/index.ts';
 import { acquiredIn, isServed, measureDatabase, type KvStateMachine } from '../../storage/index.ts';
 import { UsageError } from '../common/errors.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { buildOwnerState, findFolders, type OwnerSearch } from './restore-owner.ts';
 import { findInRepository } from './restore-source.ts';
 

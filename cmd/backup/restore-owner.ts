@@ -1,4 +1,5 @@
 /** Builds the state that has one database at a point, from the backup of the group that owned it then (Z-11). */
+import { formatTime } from '../../base/format.ts';
 import {
   BackupError,
   byCluster,
@@ -26,7 +27,6 @@ import type {
   RestoredState,
   SourceOptions,
 } from '../../storage/backup/restore/index.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { chooseCluster, chooseHistory, findInRepository } from './restore-source.ts';
 import type { Choice, FoundSource } from './restore-source.ts';
 

@@ -1,4 +1,5 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
+import { formatTime } from '../../base/format.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { BackupError, findHistories, latestTimeOf } from '../../storage/backup/index.ts';
 import type {
@@ -19,7 +20,6 @@ import {
 } from '../../storage/backup/restore/index.ts';
 import type { Goal, RestoreSource, SourceOptions } from '../../storage/backup/restore/index.ts';
 import { UsageError } from '../common/errors.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { groupToText, pointToJson, pointToText } from './describe.ts';
 
 export type Choice = {

@@ -6,9 +6,7 @@ import { countOverdue, defaultDatabaseName, NodeDisk, stampOfPoint } from '../..
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import type { BackupContext } from './context.ts';
-import { counted } from './describe.ts';
 import { openSource, readIdentities } from './inputs.ts';
 import { Progress } from './progress.ts';
 import { intoDatabase, type Outcome } from './restore-database.ts';
@@ -26,6 +24,7 @@ import { RestoreJournal } from './restore-journal.ts';
 import { identifyCommand, identifyListing, mayPass, withoutLaterFulls } from './restore-resume.ts';
 import { withPatientReads } from './store-outage.ts';
 import { asWallMs } from '../../base/brand.ts';
+import { formatTime, longCountOf } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
 
 export type RawRestoreOptions = RawTarget & {
@@ -291,7 +290,7 @@ async function report(
   ];
   if (overdue > 0)
     lines.push(
-      `${counted(overdue, 'entry', 'entries')} will expire at once: the deadline has passed since; see --expiries`,
+      `${longCountOf(overdue, 'entry', 'entries')} will expire at once: the deadline has passed since; see --expiries`,
     );
   await output.printResult(lines.join('\n'), {
     ...(isDryRun ? { dryRun: true } : { ok: true }),

@@ -1,11 +1,11 @@
 /** Saves every group of a cluster, one after another, until each database is whole in its owner's backup. */
 import { reasonOf } from '../../base/errors.ts';
+import { longCountOf } from '../../base/format.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
 import { findUnsaved } from '../../storage/backup/index.ts';
 import type { ArchiveHeader, GroupHeader } from '../../storage/backup/index.ts';
 import { CommandError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { counted } from './describe.ts';
 
 /** How often a group is saved at most. */
 const roundsMax = 4;
@@ -45,7 +45,7 @@ export async function saveGroups<Saved extends { readonly header: ArchiveHeader 
     due = newest?.names.filter((name, number) => name !== '' && numbers.has(number)) ?? [];
     if (round === roundsMax)
       throw incomplete(
-        `${counted(unsaved.length, 'database')} kept moving or had no owner; see kvorum group list`,
+        `${longCountOf(unsaved.length, 'database')} kept moving or had no owner; see kvorum group list`,
       );
   }
 }

@@ -1,6 +1,6 @@
 /** `backup save`: streams a full backup from a node to its target. A large backup continues after a failure; a small backup starts again. */
 import { createHash } from 'node:crypto';
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, formatTime } from '../../base/format.ts';
 import {
   decodeHeader,
   encrypt,
@@ -23,7 +23,6 @@ import { saveGroups } from './save-groups.ts';
 import { choosePartBytes, saveKept, type Saved } from './save-kept.ts';
 import { findNotes, placeNote, removeSave, type SaveRequest } from './save-note.ts';
 import { callSave, SaveLostError, SaveStream } from './save-stream.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 
 /** Restarts of a backup that had begun to arrive. */
 const restartsMax = 3;

@@ -1,5 +1,6 @@
 /** Actions of the `db` commands that create, replace and drop databases. */
 import { ignoreFailure } from '../../base/errors.ts';
+import { countOf } from '../../base/format.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -40,7 +41,7 @@ export async function dropDatabase(
   if (databases[0]?.name !== name) await noteSilentGroups(context);
   const database = requireDatabase(databases, name);
   const { tokenCount = 0 } = database;
-  const preview = `permanently drop database ${name} (${database.id}) with all its data and ${tokenCount} ${tokenCount === 1 ? 'token' : 'tokens'}`;
+  const preview = `permanently drop database ${name} (${database.id}) with all its data and ${countOf(tokenCount, 'token')}`;
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;

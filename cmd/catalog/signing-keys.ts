@@ -1,4 +1,5 @@
 /** Actions of the `signing-key` commands. A private key is never sent. */
+import { formatShortTime } from '../../base/format.ts';
 import { signingAlgorithms } from '../../api/model/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -7,7 +8,6 @@ import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
 import { valueOf } from '../input/parsed.ts';
-import { formatTime } from './format-time.ts';
 
 export type KeyOptions = { readonly id?: string; readonly label: string };
 export type CreateOptions = KeyOptions & { readonly algorithm: string };
@@ -62,7 +62,7 @@ export async function listKeys({ client, output, options }: Context): Promise<Ex
   const rows = keys.map(({ id, algorithm, createdMs, label }) => [
     id,
     algorithm,
-    formatTime(createdMs),
+    formatShortTime(createdMs),
     label,
   ]);
   await output.printResult(

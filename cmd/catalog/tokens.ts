@@ -1,4 +1,5 @@
 /** Actions of the `token` commands. A token is printed only once, when it is created. */
+import { formatShortTime } from '../../base/format.ts';
 import type { TokenScope } from '../../api/model/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
@@ -12,7 +13,6 @@ import { parseExpiry, type RawExpiry } from '../kv/expiry-syntax.ts';
 import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
 import { hasGroups } from '../group/group-option.ts';
-import { formatTime } from './format-time.ts';
 
 export type CreateTokenOptions = {
   readonly database: string | undefined;
@@ -57,7 +57,7 @@ export async function createToken(
   const access =
     `${{ admin: 'admin', full: 'read-write', readOnly: 'read-only' }[tokenKind]} access` +
     (pathsOf(scope) && ` to ${pathsOf(scope)}`) +
-    (scope?.expiresMs ? ` until ${formatTime(scope.expiresMs)}` : '');
+    (scope?.expiresMs ? ` until ${formatShortTime(scope.expiresMs)}` : '');
   const details = {
     id,
     kind: kindNames[tokenKind],
@@ -93,8 +93,8 @@ export async function listTokens({ client, output, options }: Context): Promise<
     id,
     kindNames[kind],
     database ?? '–',
-    formatTime(createdMs),
-    ...(hasScopes ? [formatTime(scope?.expiresMs ?? 0), pathsOf(scope) || '–'] : []),
+    formatShortTime(createdMs),
+    ...(hasScopes ? [formatShortTime(scope?.expiresMs ?? 0), pathsOf(scope) || '–'] : []),
     label,
   ]);
   await output.printResult(

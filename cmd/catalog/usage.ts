@@ -1,6 +1,6 @@
 /** Actions of the `db` commands that show usage and set limits. */
 import { resultAllowanceOf, type Quota } from '../../api/model/index.ts';
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, formatShortTime } from '../../base/format.ts';
 import type { DatabaseEntry } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
 import { requireDatabase } from '../common/database-names.ts';
@@ -9,7 +9,6 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { valuesOf, type Parsed, type Range } from '../input/parsed.ts';
 import { parseSize } from '../input/size.ts';
-import { formatTime } from './format-time.ts';
 
 /** A size that is older gets a note. */
 const recentMs = 10_000;
@@ -113,13 +112,13 @@ async function printDatabases(
   const [first] = late;
   if (first === undefined || options.format !== 'table') return;
   const measuredMs = first.usage?.size?.measuredMs;
-  const age = measuredMs ? `is from ${formatTime(measuredMs)}` : 'is not measured yet';
+  const age = measuredMs ? `is from ${formatShortTime(measuredMs)}` : 'is not measured yet';
   const others = late.length > 1 ? `; ${late.length - 1} more are not current` : '';
   output.note(`the size of ${first.name} ${age}${others}`);
 }
 
 function toCells({ group, id, createdMs, usage, quota }: DatabaseEntry): readonly string[] {
-  const row = [id, formatTime(createdMs)];
+  const row = [id, formatShortTime(createdMs)];
   if (usage === undefined || quota === undefined)
     return group === undefined ? row : [...row, '?', '?', '?', '?', '?', '?'];
   const { size, reads, writes, messages } = usage;

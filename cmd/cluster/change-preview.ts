@@ -1,4 +1,5 @@
 /** Describes a membership change or leadership transfer for confirmation prompts and `--dry-run`. */
+import { countOf } from '../../base/format.ts';
 import { silentMsMax } from '../../api/index.ts';
 import type { AdminChange, ClusterMembers, MemberStatus } from '../../api/index.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -129,7 +130,7 @@ function describeQuorumAfter(
   const voters = staying.length + added;
   if (voters === 0) throw invalid('The last voter cannot be removed or demoted.');
   const tolerated = Math.max(0, Math.ceil(voters / 2) - 1);
-  const count = `the cluster will have ${voters} voter${voters === 1 ? '' : 's'} and tolerate ${tolerated} failure${tolerated === 1 ? '' : 's'}`;
+  const count = `the cluster will have ${countOf(voters, 'voter')} and tolerate ${countOf(tolerated, 'failure')}`;
   const silent = staying.filter((member) => isSilent(member, view)).map(({ name }) => name);
   if (silent.length === 0) return count;
   // The leader rejects a change that would leave no reachable quorum (M-8).

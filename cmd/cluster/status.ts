@@ -1,7 +1,7 @@
 /** Shows the status of every member of a Raft group in one table. */
 import { describeSnapshot } from '../../api/index.ts';
 import { regionOf } from '../../base/region.ts';
-import { formatBytes, formatSeconds } from '../../base/format.ts';
+import { countOf, formatBytes, formatSeconds } from '../../base/format.ts';
 import {
   backupOf,
   describeHealth,
@@ -91,7 +91,7 @@ function summarize(view: ClusterView): string {
     `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${describeHealth(view)}`,
     `term ${any?.term ?? '–'}  leader ${leader?.name ?? 'none'}`,
     `commit ${any?.commitIndex ?? '–'}`,
-    `tolerates ${tolerated} failure${tolerated === 1 ? '' : 's'}`,
+    `tolerates ${countOf(tolerated, 'failure')}`,
     ...describePendingChanges(view),
     ...(uncompared > 0 ? [`${uncompared} states not compared`] : []),
     ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSeconds(clock.spreadMs)}`] : []),

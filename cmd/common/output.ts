@@ -2,11 +2,11 @@
  * Prints results in the format selected by `--output`. Lists are printed chunk by chunk to bound memory, so a table
  * takes its column widths from the first chunk.
  */
+import { formatTime } from '../../base/format.ts';
 import type { KeyPart } from '../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../api/tagged-json/index.ts';
 import type { WatchState, ClientEntry, ReadAt } from '../../client/core/index.ts';
 import { formatChanges } from '../kv/change-display.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { formatKey } from '../kv/key-syntax.ts';
 import type { CommandIo } from './command-io.ts';
 import type { GlobalOptions } from './global-options.ts';

@@ -1,8 +1,9 @@
 /** Actions of the `group` commands that change something. */
 import type { GroupsOverview } from '../../api/index.ts';
 import { pause } from '../../base/clock.ts';
+import { countOf } from '../../base/format.ts';
 import { hasReason } from '../../base/pinned-messages.ts';
-import { countOf, listSome } from '../../tools/doctor/index.ts';
+import { listSome } from '../../tools/doctor/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
 import { CommandError } from '../common/errors.ts';

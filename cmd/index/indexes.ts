@@ -2,7 +2,7 @@
 import { indexDepthMax, indexLeadingPartsMax, type IndexSelection } from '../../api/model/index.ts';
 import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
-import { formatTimeLeft } from '../../base/format.ts';
+import { countOf, formatTimeLeft } from '../../base/format.ts';
 import { ProgressMeter } from '../../base/progress-meter.ts';
 import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
@@ -170,8 +170,7 @@ export async function dropIndex(
 function describeEntries({ prefix, depth, leadingParts, where }: IndexInfo): string {
   const words = [`${pathOf(prefix)}/`];
   if (depth !== undefined) words.push(`at depth ${depth}`);
-  if (leadingParts !== undefined)
-    words.push(`with ${leadingParts} leading ${leadingParts === 1 ? 'part' : 'parts'}`);
+  if (leadingParts !== undefined) words.push(`with ${countOf(leadingParts, 'leading part')}`);
   if (where.length > 0) words.push(`where ${escapeControls(JSON.stringify(whereToJson(where)))}`);
   return words.join(' ');
 }
@@ -208,5 +207,5 @@ function pathOf(key: Uint8Array): string {
 }
 
 function entries(count: number): string {
-  return `${count} ${count === 1 ? 'entry' : 'entries'}`;
+  return countOf(count, 'entry', 'entries');
 }

@@ -1,9 +1,9 @@
 /** Formats the events of a range watch: one line per change, and a `resync` line where single changes are not listed. */
+import { formatTime } from '../../base/format.ts';
 import { selectorOfRange, type KeyPart } from '../../api/model/index.ts';
 import { keyToJson, valueToJson } from '../../api/tagged-json/index.ts';
 import type { ChangesEvent } from '../../client/core/index.ts';
 import type { OutputFormat } from '../common/global-options.ts';
-import { formatTime } from './expiry-syntax.ts';
 import { formatKey } from './key-syntax.ts';
 import { describeRange, mapRange } from './range-syntax.ts';
 import { valueToText } from './value-display.ts';

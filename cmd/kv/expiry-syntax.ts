@@ -1,5 +1,6 @@
 /** Parses and formats an entry's expiry: a duration from now, or a time. */
 import type { Command } from 'commander';
+import { formatTime } from '../../base/format.ts';
 import type { Expiry } from '../../api/model/index.ts';
 import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
@@ -48,10 +49,4 @@ export function parseExpiry(
     );
   }
   return { kind: 'at', ms };
-}
-
-/** Returns ISO 8601, or the milliseconds for a time beyond the range of `Date`. */
-export function formatTime(ms: number): string {
-  const date = new Date(ms);
-  return Number.isNaN(date.getTime()) ? String(ms) : date.toISOString();
 }

@@ -1,4 +1,5 @@
 /** Actions of the `kv` commands that read. Each returns an exit code, or throws on failure. */
+import { formatTime } from '../../base/format.ts';
 import { limits } from '../../api/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 import type { ClusterClient, ListSelector, ReadAt, ReadOptions } from '../../client/core/index.ts';
@@ -8,7 +9,6 @@ import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
 import { hexOf } from './change-display.ts';
-import { formatTime } from './expiry-syntax.ts';
 import { warnOfSkippedIndex } from './index-ranges.ts';
 import { parseKey } from './key-syntax.ts';
 import { encode, encodeRange, notFound } from './kv-context.ts';

@@ -1,8 +1,8 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
 import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
+import { countOf, formatTime } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
-import { formatTime } from './expiry-syntax.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -248,7 +248,7 @@ function toBound(text: string | undefined, type: OperandType): Uint8Array {
 }
 
 function entriesOf(count: number): string {
-  return count === 1 ? '1 entry' : `${count} entries`;
+  return countOf(count, 'entry', 'entries');
 }
 
 async function printDryRun(context: Context, preview: string, count: number): Promise<ExitCode> {

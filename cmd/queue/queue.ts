@@ -1,4 +1,5 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
+import { countOf, formatTime } from '../../base/format.ts';
 import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { messageIdPattern } from '../../client/core/index.ts';
@@ -9,7 +10,6 @@ import { parseInteger } from '../input/number.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { escapeControls, valueToRaw, valueToText } from '../kv/value-display.ts';
 import { readMessage } from '../kv/value-syntax.ts';
 import type { MessageType } from '../kv/value-syntax.ts';
@@ -69,7 +69,7 @@ export async function listenToQueue(
   let running = 0;
   signal.addEventListener('abort', () => {
     if (running === 0 || options.quiet) return;
-    const what = running === 1 ? '1 running command' : `${running} running commands`;
+    const what = countOf(running, 'running command');
     io.writeError(
       `waiting for ${what}; interrupt again to terminate ${running === 1 ? 'it' : 'them'}\n`,
     );

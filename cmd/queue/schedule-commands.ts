@@ -1,5 +1,6 @@
 /** The `queue schedule` commands. */
 import { Command } from 'commander';
+import { formatTime } from '../../base/format.ts';
 import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { choiceOption } from '../common/choice-option.ts';
@@ -9,7 +10,6 @@ import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { parseChoice } from '../input/choice.ts';
 import { valueOf } from '../input/parsed.ts';
-import { formatTime } from '../kv/expiry-syntax.ts';
 import { valueToText } from '../kv/value-display.ts';
 import { messageTypes, readMessage } from '../kv/value-syntax.ts';
 

@@ -1,5 +1,6 @@
 /** What `kvorum cluster recover` prints. */
 import { asLogIndex } from '../../base/brand.ts';
+import { formatTime } from '../../base/format.ts';
 import { typedWord } from '../../base/typed-word.ts';
 import type { Source, Survivor } from '../../node/index.ts';
 import type { Member } from '../../raft/index.ts';
@@ -166,8 +167,4 @@ function stampOf({ last, stateOf }: Plan['source']): string {
   const { index: applied = 0, stamp = applied } = stateOf?.state ?? {};
   const index = last.index + stamp - applied;
   return formatVersionstamp(versionstampAt(asLogIndex(index)));
-}
-
-function formatTime(ms: number): string {
-  return new Date(ms).toISOString();
 }

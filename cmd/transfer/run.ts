@@ -1,5 +1,6 @@
 /** What `import` and `export` share: options, the connection, progress, and the report of a result or failure. */
 import type { Clock } from '../../base/clock.ts';
+import { countOf } from '../../base/format.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openDatabase, TransferError } from '../../tools/transfer/index.ts';
 import type { Database } from '../../tools/transfer/index.ts';
@@ -126,8 +127,6 @@ export class TransferRun {
 type Counts = { readonly entries: number; readonly messages: number };
 
 export function describeCounts({ entries, messages }: Counts): string {
-  const text = `${entries} ${entries === 1 ? 'entry' : 'entries'}`;
-  return messages === 0
-    ? text
-    : `${text} and ${messages} ${messages === 1 ? 'message' : 'messages'}`;
+  const text = countOf(entries, 'entry', 'entries');
+  return messages === 0 ? text : `${text} and ${countOf(messages, 'message')}`;
 }

@@ -1,4 +1,5 @@
 /** Formats quantities for people. */
+import { countOf } from '../../base/format.ts';
 import type { GroupsOverview } from '../../api/index.ts';
 
 export function formatMs(ms: number | undefined): string {
@@ -18,10 +19,6 @@ const timeUnits = [
 export function formatAge(ms: number): string {
   const [unit, unitMs] = timeUnits.find(([, each]) => ms >= 2 * each) ?? ['second', 1000];
   return countOf(Math.floor(ms / unitMs), unit);
-}
-
-export function countOf(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export function namesOf(members: readonly { readonly name: string }[]): string {

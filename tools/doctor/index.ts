@@ -33,7 +33,7 @@ export type { WriteCost } from './distances.ts';
 export { bestInformed, examine } from './examine.ts';
 export type { Examination, ListGroups } from './examine.ts';
 export type { Diagnosis, Finding } from './finding.ts';
-export { countOf, explainPlan, formatMs, listSome } from './format.ts';
+export { explainPlan, formatMs, listSome } from './format.ts';
 export { viewGroups } from './group-views.ts';
 export type { GroupView, GroupViews } from './group-views.ts';
 export {

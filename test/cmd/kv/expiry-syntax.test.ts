@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { formatTime, parseExpiry } from '../../../cmd/kv/expiry-syntax.ts';
+import { formatTime } from '../../../base/format.ts';
+import { parseExpiry } from '../../../cmd/kv/expiry-syntax.ts';
 
 const nowMs = Date.UTC(2026, 0);
 

@@ -1,5 +1,6 @@
 /** Does the cluster serve, and how many more failures does it survive? */
 import type { MemberStatus } from '../../../api/index.ts';
+import { countOf } from '../../../base/format.ts';
 import { typedWord } from '../../../base/typed-word.ts';
 import {
   countTolerated,
@@ -12,7 +13,7 @@ import {
 } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
-import { countOf, namesOf } from '../format.ts';
+import { namesOf } from '../format.ts';
 import { describePendingChanges, isBlocked } from '../health.ts';
 import { describeWait } from '../waiting.ts';
 
