@@ -37,7 +37,7 @@ export async function uploadBlob<Result>(
   { source, options, turn }: Upload,
   commit: (uploaded: Uploaded) => Promise<Result>,
 ): Promise<Result> {
-  const { timeoutMs } = calls.readOptionsOf(options);
+  const { timeoutMs } = calls.reads.optionsOf(options);
   calls.checkOpen();
   options.signal?.throwIfAborted();
   const { pieces, cancel } = openSource(source);
@@ -111,7 +111,7 @@ export async function downloadBlob(
   options: KvReadOptions,
 ): Promise<KvBlobStreamEntry> {
   const encoded = encodeReadKey(key);
-  const readOptions = calls.readOptionsOf(options);
+  const readOptions = calls.reads.optionsOf(options);
   const end = calls.link(options.signal);
   const parts = calls.client.blobs.read(encoded, { ...readOptions, signal: end.signal });
   const next = async (): Promise<BlobPart | undefined> => {

@@ -152,6 +152,6 @@ async function read(
   keys: readonly KvKey[],
   options: KvReadOptions,
 ): Promise<readonly KvEntryMaybe<unknown>[]> {
-  const found = await calls.get(keys.map(encodeReadKey), options);
+  const found = await calls.reads.get(keys.map(encodeReadKey), options);
   return toEntriesMaybe<unknown[]>(calls.codec, found, keys);
 }

@@ -1,8 +1,8 @@
 /** Implements `Kv.changes`. */
 import { readChanges } from './change-events.ts';
-import { stampBytes } from './internal/calls.ts';
 import type { Calls } from './internal/calls.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
+import { stampBytes } from './internal/reads.ts';
 import { rangeOf } from './list-iterator.ts';
 import type { KvChangesEvent, KvChangesOptions, KvListSelector } from './types.ts';
 

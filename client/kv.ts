@@ -144,8 +144,8 @@ export class Kv {
     checkArguments('kv.get', arguments, this.#scope);
     const encoded = encodeReadKey(key);
     const entry = options
-      ? (await this.#calls.get([encoded], options))[0]
-      : await this.#calls.getOne(encoded);
+      ? (await this.#calls.reads.get([encoded], options))[0]
+      : await this.#calls.reads.getOne(encoded);
     return toEntryMaybe(this.#codec, entry, key);
   }
 
@@ -161,7 +161,7 @@ export class Kv {
     checkKeys(keys);
     const requested: readonly KvKey[] = [...keys];
     const encoded = requested.map(encodeReadKey);
-    const entries = await this.#calls.get(encoded, options ?? {});
+    const entries = await this.#calls.reads.get(encoded, options ?? {});
     return toEntriesMaybe<T>(this.#codec, entries, requested);
   }
 
@@ -264,7 +264,7 @@ export class Kv {
     checkPositive('Limit', limit);
     // The protocol has 32 bits for a limit.
     const sent = limit !== undefined && limit < 2 ** 32 ? limit : undefined;
-    const count = await this.#calls.count({ ...range, limit: sent }, options ?? {});
+    const count = await this.#calls.reads.count({ ...range, limit: sent }, options ?? {});
     return Math.min(count, limit ?? Infinity);
   }
 

@@ -1,7 +1,7 @@
 import { encodeCursor, resolveSelector } from '../api/model/index.ts';
 import { compareBytes, concatBytes } from '../base/byte-arrays.ts';
 import { toObject } from '../base/realms.ts';
-import type { Calls, RangeRead } from './internal/calls.ts';
+import type { Calls } from './internal/calls.ts';
 import { inheritFromDeno } from './internal/deno-runtime.ts';
 import { toListed, toReadVersionstamp } from './internal/entries.ts';
 import {
@@ -12,6 +12,7 @@ import {
   wrongType,
   partsOf,
 } from './internal/keys.ts';
+import { type RangeRead } from './internal/reads.ts';
 import type { KvKey, KvListOptions, KvListSelector } from './types.ts';
 import type { ClientEntry } from './core/codec/kv-codec.ts';
 
@@ -122,7 +123,7 @@ export class KvListIterator<Item> implements AsyncIterableIterator<Item, undefin
   }
 
   async #readBatch(): Promise<void> {
-    const batch = await this.#calls.readEntries(this.#nextRange(), this.#options);
+    const batch = await this.#calls.reads.readEntries(this.#nextRange(), this.#options);
     const readAt = toReadVersionstamp(batch.versionstamp);
     if (readAt <= (this.#readVersionstamp ?? readAt)) this.#readVersionstamp = readAt;
     this.#batch = batch.entries;

@@ -201,7 +201,9 @@ function toCalls(opened: Opened, deps: ConnectDeps & Pick<CallsDeps, 'reopen'>):
   const { timeoutMs = timeoutMsDefault } = options;
   const clock = new ClientClock();
   const all = { client, clock, ...nativeRuntime, ...deps };
-  return adopt(new Calls({ ...options, timeoutMs }, all), spans);
+  const calls = new Calls({ ...options, timeoutMs }, all);
+  adopt(calls.reads, spans);
+  return calls;
 }
 
 /**

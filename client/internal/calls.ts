@@ -1,4 +1,7 @@
-/** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
+/**
+ * Runs the calls of a `Kv` until it closes: applies timeouts and signals, sends commits, and maps failures to Deno KV's
+ * errors. The reads are in reads.ts.
+ */
 import { withWall, type Clock, type TestTime } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -8,7 +11,7 @@ import { isError } from '../../base/realms.ts';
 import { nextTurn, within } from '../../base/waits.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
-import { inTurn, isPlaced, unordered, type Placed } from '../order/held-keys.ts';
+import { inTurn, isPlaced, type Placed } from '../order/held-keys.ts';
 import type { Holder } from '../order/key-lines.ts';
 import type { Fence, Turn } from '../order/turn.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
@@ -16,28 +19,19 @@ import type { CallerContext } from '../transaction/caller-context.ts';
 import type { Rivals } from '../transaction/rivals.ts';
 import type { Scope } from './arguments.ts';
 import { Deadline } from './deadline.ts';
+import { Reads } from './reads.ts';
 import type { Send, Sender } from './sender.ts';
-import { badArgument, wrongType, versionstampOf } from './keys.ts';
-import type { KvCallOptions, KvCommitResult, KvReadOptions } from '../types.ts';
-import { retry } from '../core/attempt.ts';
+import { badArgument } from './keys.ts';
+import type { KvCallOptions, KvCommitResult } from '../types.ts';
 import { isControlFlow } from '../core/control-flow.ts';
-import { isTokenRefusal } from '../core/token-use.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import type {
-  AtomicOutcome,
-  AtomicWrite,
-  ClientCheck,
-  ClientEntry,
-  ClientView,
-  ListPage,
-} from '../core/codec/kv-codec.ts';
+import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
 import { CurrentUser } from '../core/current-user.ts';
 import { OlderNodes } from '../core/older-nodes.ts';
-import type { ReadOptions } from '../core/reads.ts';
 
 export type CallsDeps = {
   readonly client: KvClient;
@@ -62,36 +56,10 @@ export type CallsDeps = {
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
 
-/** The server's limit. */
-const keysPerReadMax = 1000;
-/** An interrupted list is not retried with less time left than this. */
-const retryMsMin = 1000;
 /** How long `close` waits for queue consumers, whose handlers may run indefinitely. */
 const consumerDrainMsMax = 10_000;
 
-/** A range of encoded keys. */
-export type RangeRead = {
-  readonly start: Uint8Array;
-  readonly end: Uint8Array;
-  readonly limit?: number | undefined;
-  readonly reverse?: boolean;
-  readonly keysOnly: boolean;
-  readonly countOnly?: boolean;
-  /** An earlier batch of the list has waited for the client's writes. */
-  readonly isContinued?: boolean;
-};
-
-/** The entries of one snapshot, and its versionstamp. */
-type Batch = {
-  readonly entries: readonly ClientEntry[];
-  readonly versionstamp?: Uint8Array | undefined;
-};
-
 export type Committed = AtomicOutcome | KvCommitResult;
-
-/** Marks the options of a read in a transaction's view. */
-export const inView = Symbol('inView');
-export type ViewedOptions = KvReadOptions & Placed & { readonly [inView]?: ClientView };
 
 export class Calls {
   readonly client: KvClient;
@@ -108,6 +76,7 @@ export class Calls {
     commit: Promise<Result>,
   ): Promise<Result> => commit;
   readonly order: CallOrder;
+  readonly reads = new Reads(this);
   readonly callbacks: Callbacks;
   /** Set by the first transaction that lines up. */
   rivals: Rivals | undefined;
@@ -291,50 +260,6 @@ export class Calls {
     await within(this.clock, consumerDrainMsMax, Promise.allSettled(this.#consumers));
   }
 
-  /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
-  async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
-    const keyCount = Math.min(keys.length, keysPerReadMax);
-    const place = (turn: Turn): void => {
-      for (const key of keys) this.order.lines.addRead(turn, key);
-    };
-    return await this.#runRead(options, keyCount, place, async (readOptions, deadline) => {
-      const entries: ClientEntry[] = [];
-      for (let from = 0; from < keys.length; from += keysPerReadMax) {
-        const part = keys.slice(from, from + keysPerReadMax);
-        entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
-      }
-      this.sender.pacing?.onEntries(entries);
-      return entries;
-    });
-  }
-
-  /** Like `get` without options, and batched with the other gets of this tick. */
-  async getOne(key: Uint8Array): Promise<ClientEntry | undefined> {
-    const { gets } = this.sender;
-    if (gets === undefined) return (await this.get([key], {}))[0];
-    this.checkOpen();
-    const turn = this.order.begin();
-    this.order.lines.addRead(turn, key);
-    try {
-      const wholeMs = this.timeoutOf({});
-      let timeoutMs = wholeMs;
-      if (turn.pendingCount > 0) {
-        const deadline = this.deadlineOf({});
-        const leftMs = (): Promise<number> => Promise.resolve(deadline.leftMs);
-        timeoutMs = await this.run(() => this.order.run(turn, deadline, leftMs), undefined);
-      }
-      // A batch has the whole timeout.
-      const batched = timeoutMs > wholeMs / 2 ? gets.add(key) : undefined;
-      const entry =
-        (await batched?.entries)?.[batched?.position ?? 0] ??
-        (await this.get([key], { ...unordered, timeoutMs }))[0];
-      this.order.onProgress(turn);
-      return entry;
-    } finally {
-      this.order.end(turn);
-    }
-  }
-
   /** Runs `work` once the turn has come (A-12), synchronously if it has. Then ends the turn. */
   inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T> {
     if (turn.pendingCount === 0) return this.endingTurn(turn, work);
@@ -376,118 +301,6 @@ export class Calls {
     const turn = this.placeWrites(keys, 'write');
     const { timeoutMs, signal } = options;
     return this.inTurn(turn, deadline, () => work({ timeoutMs, signal, [inTurn]: turn }));
-  }
-
-  /** Runs a read in its turn, and when the pacer has room. */
-  #runRead<T>(
-    options: KvReadOptions & Placed,
-    keyCount: number | undefined,
-    place: ((turn: Turn) => void) | undefined,
-    read: (readOptions: ReadOptions, deadline: Deadline) => Promise<T>,
-  ): Promise<T> {
-    this.checkOpen();
-    const readOptions = this.readOptionsOf(options);
-    const { consistency = 'strong', signal } = readOptions;
-    const deadline = this.deadlineOf(options);
-    const start = (): Promise<T> => read(readOptions, deadline);
-    const send = (): Promise<T> =>
-      this.sender.pacing?.read(consistency, keyCount, deadline, start) ?? start();
-    if (!place || consistency === 'eventual' || isPlaced(options)) return this.run(send, signal);
-    const turn = this.order.begin();
-    place(turn);
-    return this.endingTurn(turn, () =>
-      this.run(() => this.order.run(turn, deadline, send), signal),
-    );
-  }
-
-  /** Reads the keys in one request, and splits it in half if the response would be too large. */
-  async #getOrSplit(
-    keys: readonly Uint8Array[],
-    readOptions: ReadOptions,
-    deadline: Deadline,
-  ): Promise<readonly ClientEntry[]> {
-    const left = { ...readOptions, timeoutMs: deadline.leftMs };
-    this.checkOpen();
-    try {
-      return await this.client.get(keys, left);
-    } catch (error) {
-      const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
-      if (!isTooLarge || keys.length < 2) throw error;
-    }
-    const half = Math.ceil(keys.length / 2);
-    return [
-      ...(await this.#getOrSplit(keys.slice(0, half), readOptions, deadline)),
-      ...(await this.#getOrSplit(keys.slice(half), readOptions, deadline)),
-    ];
-  }
-
-  /**
-   * Streams a range from one snapshot. If the node fails midway, the read restarts from the beginning, with the total
-   * `empty`, which `add` must not modify.
-   */
-  async read<Total>(
-    range: RangeRead,
-    options: KvReadOptions,
-    empty: Total,
-    add: (total: Total, page: ListPage) => Total,
-  ): Promise<Total> {
-    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn, range);
-    return await this.#runRead(
-      options,
-      undefined,
-      range.isContinued ? undefined : place,
-      async (readOptions, deadline) => {
-        let hasPage = false;
-        const attempt = async (): Promise<Total> => {
-          hasPage = false;
-          let total = empty;
-          const measure = this.sender.pacing?.onRange();
-          const left = { ...readOptions, timeoutMs: deadline.leftMs };
-          for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
-            hasPage = true;
-            measure?.(page.entries);
-            total = add(total, page);
-          }
-          measure?.();
-          return total;
-        };
-        const onFailure = (error: KvorumCallError, backoffMs: number): number => {
-          // The token expired midway. The next attempt renews the token.
-          if (hasPage && this.client.tokens && isTokenRefusal(error) && deadline.leftMs > 0)
-            return 0;
-          const isOver = this.#isClosed || deadline.leftMs - backoffMs < retryMsMin;
-          if (isOver || !error.retryable) throw error;
-          return backoffMs;
-        };
-        return await retry(this.clock, { attempt, onFailure });
-      },
-    );
-  }
-
-  readEntries(range: RangeRead, options: KvReadOptions): Promise<Batch> {
-    return this.read<Batch>(range, options, { entries: [] }, (all, page) => ({
-      entries: all.entries.concat(page.entries),
-      versionstamp: page.readAt.versionstamp,
-    }));
-  }
-
-  /** Opens a view that has this client's earlier writes, or keeps an open view from ending. */
-  async touchView(options: ViewedOptions): Promise<void> {
-    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn);
-    await this.#runRead(options, 0, place, (limits) => this.client.get([], limits));
-  }
-
-  /** Stops at the range's limit. */
-  count(range: Omit<RangeRead, 'keysOnly'>, options: KvReadOptions): Promise<number> {
-    const counted = { ...range, keysOnly: true, countOnly: true };
-    return this.read(counted, options, 0, (sum, page) => sum + (page.count ?? page.entries.length));
-  }
-
-  /** See `CoreClient.validate`. */
-  validate(checks: readonly ClientCheck[], options: KvReadOptions): Promise<readonly number[]> {
-    return this.#runRead(options, undefined, undefined, (limits) =>
-      this.client.validate(checks, limits),
-    );
   }
 
   /**
@@ -627,25 +440,6 @@ export class Calls {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return Math.min(timeoutMs, timeoutMsMax);
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
-
-  readOptionsOf(options: ViewedOptions): ReadOptions & { readonly timeoutMs: number } {
-    const { consistency, maxStalenessMs, atLeastVersionstamp, monotonic, signal } = options;
-    const timeoutMs = this.timeoutOf(options);
-    return {
-      consistency: checkConsistency(consistency),
-      timeoutMs,
-      excludesTransferTime: options.timeoutMs === undefined,
-      signal,
-      withExpiry: options.withExpiry,
-      withPrimaryKey: options.withPrimaryKey,
-      view: options[inView],
-      ...(typeof monotonic === 'boolean' && { monotonic }),
-      maxStalenessMs,
-      ...(atLeastVersionstamp !== undefined && {
-        atLeastVersionstamp: stampBytes(atLeastVersionstamp),
-      }),
-    };
-  }
 }
 
 /** Maps the failure of a commit to the error that the program sees. */
@@ -665,19 +459,4 @@ function explainCommitFailure(error: unknown, isSent: boolean, signal?: AbortSig
 function reasonOf(signal: AbortSignal | undefined): Error {
   const reason: unknown = signal?.reason;
   return isError(reason) ? reason : new Error('aborted', { cause: reason });
-}
-
-export function stampBytes(text: string): Uint8Array {
-  const bytes = versionstampOf(text);
-  if (bytes === undefined) throw new TypeError('Invalid versionstamp');
-  return bytes;
-}
-
-function checkConsistency(consistency: unknown): 'strong' | 'eventual' {
-  if (consistency === undefined || consistency === null) return 'strong';
-  if (consistency === 'strong' || consistency === 'eventual') return consistency;
-  if (typeof consistency === 'string') {
-    throw new TypeError(`unknown variant \`${consistency}\`, expected \`strong\` or \`eventual\``);
-  }
-  throw wrongType('enum', consistency);
 }

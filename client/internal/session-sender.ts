@@ -25,7 +25,7 @@ export function sessionSender(calls: Calls, defer: (task: () => void) => void): 
         () => bytesOfWrite(write),
         () => writer.commit(write, deadline, send),
       ),
-    gets: new GetBatcher((keys) => calls.get(keys, unordered), defer),
+    gets: new GetBatcher((keys) => calls.reads.get(keys, unordered), defer),
     writes: new WriteBatcher(calls, defer),
     pacing: {
       read(consistency, keyCount, deadline, start) {

@@ -26,7 +26,10 @@ export async function* shownStream<T extends State>(
   const streams = streamsByCalls.get(calls) ?? new ShownStreams(calls);
   streamsByCalls.set(calls, streams);
   calls.whenShown = (mutations, commit) => streams.after(mutations, commit);
-  const stream = new ShownStream(subject, calls);
+  const stream = new ShownStream(subject, {
+    clock: calls.clock,
+    validate: (checks, options) => calls.reads.validate(checks, options),
+  });
   const leave = streams.add(stream);
   // A generator that nobody reads does not reach its `finally`.
   end.addEventListener('abort', leave);

@@ -5,7 +5,8 @@
 import { toObject } from '../../base/realms.ts';
 import { AtomicOperation } from '../atomic-operation.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { Calls } from '../internal/calls.ts';
+import type { Calls } from '../internal/calls.ts';
+import { Reads } from '../internal/reads.ts';
 import { Kv } from '../kv.ts';
 import { KvQueue } from '../queue.ts';
 import { KvTransaction } from '../transaction/transaction.ts';
@@ -212,7 +213,7 @@ wrap<Omit<KvQueue, 'close'>>(
   },
   { prefix: 'queue.' },
 );
-wrap<Pick<Calls, 'readEntries'>>(Calls.prototype, { readEntries: listBatch });
+wrap<Pick<Reads, 'readEntries'>>(Reads.prototype, { readEntries: listBatch });
 wrap<Pick<ThreadedClient, 'watch' | 'watchList' | 'changes'>>(ThreadedClient.prototype, {
   watch: stream,
   watchList: stream,

@@ -12,8 +12,9 @@ import type {
 import { KvorumCallError } from '../core/errors.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
 import { withIndexes } from '../indexes.ts';
-import type { Calls, RangeRead } from '../internal/calls.ts';
+import type { Calls } from '../internal/calls.ts';
 import { decodeStoredKey, encodeReadKey } from '../internal/keys.ts';
+import { type RangeRead } from '../internal/reads.ts';
 import type { BeginCommit, KvMessage } from '../queue-listener.ts';
 import type {
   KvCallOptions,
@@ -128,7 +129,7 @@ export class Attempt {
   /** Returns the positions of the checks of keys that fail in the view, or else now. */
   async findFailed(checks: readonly ClientCheck[], isInView: boolean): Promise<readonly number[]> {
     const get = (options: KvReadOptions): Promise<readonly ClientEntry[]> =>
-      this.#calls.get(
+      this.#calls.reads.get(
         checks.map(({ key }) => key),
         options,
       );
@@ -207,7 +208,7 @@ export class Attempt {
     const wanted = Math.max(1, limit - added);
     const count = await this.#read(undefined, (options) => {
       const max = this.#isChecked ? countedEntriesMax + 1 : 2 ** 32 - 1;
-      return this.#calls.count({ start, end, limit: Math.min(wanted, max) }, options);
+      return this.#calls.reads.count({ start, end, limit: Math.min(wanted, max) }, options);
     });
     this.reads.snapshots += 1;
     const check = { start, end, count, atLeast: count === wanted };
@@ -246,8 +247,8 @@ export class Attempt {
     if (first === undefined) return [];
     const isPlain = keys.length === 1 && !details && !this.#limits && !this.view;
     const entries = isPlain
-      ? [await this.#calls.getOne(first)]
-      : await this.#read(details, (options) => this.#calls.get(keys, options));
+      ? [await this.#calls.reads.getOne(first)]
+      : await this.#read(details, (options) => this.#calls.reads.get(keys, options));
     // A larger read may have been split.
     this.reads.snapshots += Math.ceil(keys.length / checksMax);
     if (this.#isChecked)
@@ -295,7 +296,7 @@ export class Attempt {
     for (let rest = range; compareBytes(rest.start, rest.end) < 0;) {
       const part = rest;
       const { entries: batch } = await this.#read(details, (options) =>
-        this.#calls.readEntries(part, options),
+        this.#calls.reads.readEntries(part, options),
       );
       this.reads.snapshots += 1;
       yield* batch;

@@ -321,7 +321,7 @@ export class TransactionRun<T> {
     const limits = this.#limits ?? {};
     const failedChecks = await this.#untilDeadline(async () => {
       if (checks.length > checksMax || checks.some(rangeOfCheck)) {
-        return await this.#calls.validate(checks, limits);
+        return await this.#calls.reads.validate(checks, limits);
       }
       // Nodes of every release serve a get, and this many values always fit in one response.
       return await attempt.findFailed(checks, false);

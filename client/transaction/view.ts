@@ -4,7 +4,8 @@ import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
 import { lacksViewsOrCounts } from '../core/older-nodes.ts';
-import { inView, type Calls, type ViewedOptions } from '../internal/calls.ts';
+import type { Calls } from '../internal/calls.ts';
+import { inView, type ViewedOptions } from '../internal/reads.ts';
 import { unordered } from '../order/held-keys.ts';
 import type { KvCallOptions, KvReadOptions } from '../types.ts';
 
@@ -64,7 +65,7 @@ export class View {
 
   async #open(): Promise<void> {
     try {
-      await this.#calls.touchView({ ...this.#limits, [inView]: this.#handle });
+      await this.#calls.reads.touchView({ ...this.#limits, [inView]: this.#handle });
       this.#keepAlive();
     } catch (error) {
       if (!lacksViewsOrCounts(error)) throw error;
@@ -76,7 +77,7 @@ export class View {
     if (this.#isClosed) return;
     this.#timer = this.#calls.clock.after(keepAliveMs, () => {
       // The next read reports a view that is lost.
-      this.read({}, (options) => this.#calls.touchView(options)).then(
+      this.read({}, (options) => this.#calls.reads.touchView(options)).then(
         () => this.#keepAlive(),
         (error: unknown) => {
           if (!isViewLost(error) && !this.#calls.isClosed) this.#keepAlive();

@@ -45,7 +45,7 @@ export async function readModules(files) {
     placeInternalsInOwningModule: true,
     excludeExternals: true,
     // Only internal constructors mention these, and they lead to most of the code.
-    exclude: ['**/client/{internal/calls,transaction/attempt}.ts'],
+    exclude: ['**/client/{internal/calls,internal/reads,transaction/attempt}.ts'],
     disableSources: true,
     skipErrorChecking: true,
     readme: 'none',

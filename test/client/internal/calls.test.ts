@@ -89,14 +89,14 @@ describe('a commit', () => {
 describe('a read', () => {
   test('rejects with the reason of its signal', async () => {
     const controller = new AbortController();
-    const read = callsOn({}).get([new Uint8Array(1)], { signal: controller.signal });
+    const read = callsOn({}).reads.get([new Uint8Array(1)], { signal: controller.signal });
     controller.abort(new Error('cancelled'));
     await expect(read).rejects.toThrow('cancelled');
   });
 
   test('rejects when the database is closed', async () => {
     const calls = callsOn({});
-    const read = calls.get([new Uint8Array(1)], {});
+    const read = calls.reads.get([new Uint8Array(1)], {});
     await Promise.all([calls.close(), expect(read).rejects.toThrow('Bad resource ID')]);
   });
 
@@ -108,7 +108,7 @@ describe('a read', () => {
       return await Promise.resolve(keys.map(absent));
     };
     const keys = Array.from({ length: 1100 }, (_, at) => Uint8Array.of(at % 256, at >> 8));
-    const entries = await callsOn({ get }).get(keys, {});
+    const entries = await callsOn({ get }).reads.get(keys, {});
     expect(entries.map(({ key }) => key)).toEqual(keys);
     expect(sizes).toEqual([1000, 500, 250, 250, 500, 250, 250, 100]);
   });
@@ -122,7 +122,7 @@ describe('a read', () => {
       return keys.map(absent);
     };
     const keys = Array.from({ length: 2500 }, () => new Uint8Array(1));
-    await callsOn({ get }, clock).get(keys, {});
+    await callsOn({ get }, clock).reads.get(keys, {});
     expect(left).toEqual([1000, 600, 200]);
   });
 
@@ -134,10 +134,10 @@ describe('a read', () => {
     };
     const calls = callsOn({ get });
     const keys = [new Uint8Array(1)];
-    await calls.get(keys, { timeoutMs: Infinity });
+    await calls.reads.get(keys, { timeoutMs: Infinity });
     expect(left).toEqual([2 ** 31 - 1]);
     for (const timeoutMs of [Number.NaN, -1, '5' as unknown as number]) {
-      await expect(calls.get(keys, { timeoutMs })).rejects.toThrow('timeoutMs must be');
+      await expect(calls.reads.get(keys, { timeoutMs })).rejects.toThrow('timeoutMs must be');
     }
   });
 });
@@ -155,7 +155,7 @@ test('a list whose node fails midway restarts with backoff until its deadline', 
   const calls = callsOn({ list: list as unknown as CoreClient['list'] }, clock);
   const range = { start: Uint8Array.of(0), end: Uint8Array.of(9), reverse: false, keysOnly: false };
   const read = async () =>
-    await calls.read<ClientEntry[]>(range, { timeoutMs: 5000 }, [], (all, page) =>
+    await calls.reads.read<ClientEntry[]>(range, { timeoutMs: 5000 }, [], (all, page) =>
       all.concat(page.entries),
     );
   const startedAt = clock.monotonic();
@@ -177,5 +177,5 @@ test('a second close also waits for the database to close', async () => {
   await calls.close();
   expect(isClosed).toBe(true);
   await closed;
-  await expect(calls.get([], {})).rejects.toThrow('Bad resource ID');
+  await expect(calls.reads.get([], {})).rejects.toThrow('Bad resource ID');
 });

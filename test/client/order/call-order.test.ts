@@ -128,7 +128,7 @@ test('calls that gave up behind an upload hold up neither other keys nor a view'
   calls.placeWrites([encodeKey(a)], 'upload');
   void [kv.delete(a), kv.deleteRange({ prefix: ['k'] }), kv.set(b, 1)].map(caught);
   await clock.advance(1000);
-  void [kv.get(b), calls.touchView({})].map(caught);
+  void [kv.get(b), calls.reads.touchView({})].map(caught);
   await flush();
   expect(gets).toHaveLength(2);
 });

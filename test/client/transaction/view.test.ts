@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
 import { pause } from '../../../base/clock.ts';
-import { inView } from '../../../client/internal/calls.ts';
 import { View } from '../../../client/transaction/view.ts';
 import { KvorumClient } from '../../../client/transport/client.ts';
 import { GetRequest, GetResponse } from '../../../protos/gen/kv.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { failure, ScriptedChannel } from '../core/scripted-channel.ts';
+import { inView } from '../../../client/internal/reads.ts';
 
 const notFound = failure('VIEW_NOT_FOUND', { retryable: false });
 
@@ -34,7 +34,7 @@ test.each([
     { clock, openChannel: (endpoint) => channels[endpoint] },
   );
   const touchView = (options) => client.get([], { view: options[inView] });
-  const view = new View({ clock, touchView }, undefined);
+  const view = new View({ clock, reads: { touchView } }, undefined);
   const read = view.read({}, touchView).catch(({ code }) => {
     view.close();
     return code;
@@ -60,7 +60,7 @@ test('the views of finished transactions are released together, and once', async
     { clock, openChannel: () => channel },
   );
   const touchView = (options) => client.get([], { view: options[inView] });
-  for (const view of [0, 1].map(() => new View({ clock, touchView }, undefined))) {
+  for (const view of [0, 1].map(() => new View({ clock, reads: { touchView } }, undefined))) {
     await view.read({}, () => Promise.resolve());
     view.close();
   }
