@@ -25,7 +25,7 @@ import { describeRepository } from './describe-repository.ts';
 import type { ClusterHistories, Result } from './describe-repository.ts';
 import { UsageError } from '../common/errors.ts';
 import { openSource, readIdentities, untilAborted } from './inputs.ts';
-import { Progress } from './progress.ts';
+import { ByteProgress } from './progress.ts';
 import { withStamps } from './point-stamps.ts';
 import { withPatientReads } from './store-outage.ts';
 
@@ -64,7 +64,7 @@ export async function inspectBackup(
 
 export const verify: Inspect = async (source, { identities, replay }, context) => {
   const { database } = context.options;
-  const progress = new Progress('verifying', context);
+  const progress = new ByteProgress('verifying', context);
   const store = withPatientReads(source.store, context, progress.warn);
   const { signal } = context;
   const options = { identities, signal, onRead: progress.add };

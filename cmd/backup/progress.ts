@@ -5,7 +5,7 @@ import type { BackupContext } from './context.ts';
 import { describeShare } from './describe.ts';
 
 /** Counts bytes, and shows the count. Once the whole work is known, also shows the part that is done and the time left. */
-export class Progress extends ProgressLine {
+export class ByteProgress extends ProgressLine {
   bytes = 0;
   readonly #verb: string;
   readonly #context: Pick<BackupContext, 'io' | 'clock'>;

@@ -26,7 +26,7 @@ import {
 import { adviceAfterReplacement } from '../common/database-names.ts';
 import { warnOfDropped, type Definitions } from '../common/dropped-definitions.ts';
 import type { BackupContext } from './context.ts';
-import { Progress } from './progress.ts';
+import { ByteProgress } from './progress.ts';
 import { abortLoad, moveCopy, planLoad, requireLoadable, type LoadPlan } from './restore-groups.ts';
 import type { DatabaseTarget } from './restore-target.ts';
 import type { RestoreJournal } from './restore-journal.ts';
@@ -180,7 +180,7 @@ async function load(
   const own = mark ?? { id: randomUUID(), name, group, floor: source.floor, bytes: source.bytes };
   const { client, clock, signal, onSending } = context;
   const { catalog } = client;
-  const progress = new Progress('sent', context);
+  const progress = new ByteProgress('sent', context);
   progress.expect(source.bytes);
   const place = { group, region };
   const placed: Parameters<typeof loadDatabase>[2]['client'] = {

@@ -8,7 +8,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
 import type { BackupContext } from './context.ts';
 import { openSource, readIdentities } from './inputs.ts';
-import { Progress } from './progress.ts';
+import { ByteProgress } from './progress.ts';
 import { intoDatabase, type Outcome } from './restore-database.ts';
 import { inDataDirectory, inTemporaryDirectory, isUnfinished } from './restore-directories.ts';
 import { changeExpiries, readExpiryChange } from './restore-expiries.ts';
@@ -68,7 +68,7 @@ export async function restore(
   const isGone = one !== undefined && (await checkTarget(context, one, database ?? ''));
 
   const location = await openSource(sourceText, io);
-  const progress = new Progress('read', context);
+  const progress = new ByteProgress('read', context);
   const { warn } = progress;
   const store = withPatientReads(location.store, context, warn);
   const onFallback = ({ message }: BackupError): void =>

@@ -10,7 +10,7 @@ import type {
   Upload,
 } from '../../storage/backup/index.ts';
 import type { BackupContext } from './context.ts';
-import type { Progress } from './progress.ts';
+import type { ByteProgress } from './progress.ts';
 import { putNote, removeNote, removeSave, type SaveNote } from './save-note.ts';
 import { SaveLostError, SaveStream, type SaveCall } from './save-stream.ts';
 import { StoreOutage } from './store-outage.ts';
@@ -38,7 +38,7 @@ export type KeptJob = {
   readonly target: Location;
   /** False for standard output. */
   readonly canRestart: boolean;
-  readonly progress: Progress;
+  readonly progress: ByteProgress;
   readonly endpoints: readonly string[];
 };
 

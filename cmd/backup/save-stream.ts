@@ -9,7 +9,7 @@ import { CommandError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
 import { listGroups } from './live-groups.ts';
-import type { Progress } from './progress.ts';
+import type { ByteProgress } from './progress.ts';
 import type { SaveNote } from './save-note.ts';
 
 /** The command waits for the node for as long as the save has run, within these limits. */
@@ -35,7 +35,7 @@ export async function callSave(
   { client }: BackupContext,
   endpoint: string,
   request: BackupRequest,
-  progress?: Progress,
+  progress?: ByteProgress,
 ): Promise<SaveCall> {
   const seen: { first?: SaveResponse } = {};
   let { offset = 0 } = request;
@@ -65,7 +65,7 @@ export class SaveStream {
   receivedBytes = 0;
   readonly #note: SaveNote;
   readonly #context: BackupContext;
-  readonly #progress: Progress;
+  readonly #progress: ByteProgress;
   readonly #known: readonly string[];
   #route: Route | undefined;
 
@@ -74,7 +74,7 @@ export class SaveStream {
     note: SaveNote,
     known: readonly string[],
     context: BackupContext,
-    progress: Progress,
+    progress: ByteProgress,
   ) {
     this.#note = note;
     this.#known = known.toSorted(

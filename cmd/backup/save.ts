@@ -18,7 +18,7 @@ import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';
 import { openTarget, readRecipients } from './inputs.ts';
 import { listGroups, type LiveGroup } from './live-groups.ts';
-import { Progress } from './progress.ts';
+import { ByteProgress } from './progress.ts';
 import { saveGroups } from './save-groups.ts';
 import { choosePartBytes, saveKept, type Saved } from './save-kept.ts';
 import { findNotes, placeNote, removeSave, type SaveRequest } from './save-note.ts';
@@ -53,7 +53,7 @@ type Job = {
   readonly canRestart: boolean;
   readonly target: Location;
   readonly recipients: readonly string[];
-  readonly progress: Progress;
+  readonly progress: ByteProgress;
 };
 /** The endpoints in the order in which to try them. `clusterId` is empty if none responds. */
 type Nodes = { readonly endpoints: readonly string[]; readonly clusterId: string };
@@ -71,7 +71,7 @@ export async function saveBackup(
   if (fresh && resume) throw new UsageError('--fresh and --resume exclude each other');
   const recipients = await readRecipients(encryptTo, io);
   const target = await openTarget(text, io, recipients.length > 0);
-  const progress = new Progress('saving', context);
+  const progress = new ByteProgress('saving', context);
   const job = {
     target,
     recipients,

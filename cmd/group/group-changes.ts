@@ -10,7 +10,7 @@ import { CommandError } from '../common/errors.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { describeMove } from './group-list.ts';
 import { requireGroup } from './group-option.ts';
-import { withProgress, type MoveOptions, type Progress } from './moves.ts';
+import { withProgress, type MoveOptions, type MoveReport } from './moves.ts';
 
 export type GroupAddress = { readonly name: string; readonly peerAddresses: readonly string[] };
 export type RemoveOptions = MoveOptions & { readonly cancel?: boolean };
@@ -128,7 +128,7 @@ async function previewRemoval(
   return `remove group ${name}, and give up the data of its ${databases}${names}`;
 }
 
-function describeDrain({ groups, moves, plan }: GroupsOverview, name: string): Progress {
+function describeDrain({ groups, moves, plan }: GroupsOverview, name: string): MoveReport {
   const { databases = 0, copies = 0, problem } = groups.find((group) => group.name === name) ?? {};
   const move = moves.find(({ from }) => from === name);
   const left =

@@ -125,13 +125,13 @@ export async function followMove(
   });
 }
 
-export type Progress = { readonly text: string; readonly problem: string | undefined };
+export type MoveReport = { readonly text: string; readonly problem: string | undefined };
 
 type Followed<Result> = {
   readonly subject: string;
   /** The command that stops it. */
   readonly cancel: string | undefined;
-  readonly describe: (overview: GroupsOverview) => Progress;
+  readonly describe: (overview: GroupsOverview) => MoveReport;
   readonly wait: (wait: GroupWait) => Promise<Result>;
 };
 

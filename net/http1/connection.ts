@@ -12,7 +12,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { anonymousBounds, narrowQuota } from '../socket/anonymous-limits.ts';
 import { PacedSocket } from '../socket/paced-socket.ts';
-import { OutputProgress, Progress } from '../socket/progress.ts';
+import { OutputProgress, LinkProgress } from '../socket/progress.ts';
 import { headOfTooLong, type ResponseHead } from '../socket/exchange.ts';
 import { type Quota } from '../socket/server-limits.ts';
 import { Http1Exchange, type ExchangeConnection } from './exchange.ts';
@@ -39,7 +39,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
   readonly #input: PacedSocket;
   readonly #reader: RequestReader;
   readonly #reading: OutputProgress;
-  readonly #sending: Progress;
+  readonly #sending: LinkProgress;
   /** In request order. The first `#writtenCount` have their responses in the socket's buffer. */
   readonly #exchanges: Http1Exchange[] = [];
   #writtenCount = 0;
@@ -78,7 +78,7 @@ export class Http1Connection implements ExchangeConnection, RequestSink {
     const { bounds, fieldNames, nowMs, scheduler, gate } = deps.owner;
     this.#reader = new RequestReader({ headBytesMax: bounds.headBytesMax, fieldNames }, this);
     this.#reading = new OutputProgress(bounds.unreadMsMax);
-    this.#sending = new Progress(bounds.arrivalMsMax);
+    this.#sending = new LinkProgress(bounds.arrivalMsMax);
     this.#waitingSinceMs = nowMs;
     this.#sinceMs = nowMs;
     this.#isAnonymous = gate !== undefined;

@@ -1,7 +1,7 @@
 /** The timeouts of one HTTP/2 connection and its streams. A sweep checks them all, so that a request needs no timer. */
 import type { InFlight } from '../../base/in-flight.ts';
 import { anonymousBounds } from '../socket/anonymous-limits.ts';
-import { Progress } from '../socket/progress.ts';
+import { LinkProgress } from '../socket/progress.ts';
 import type { ServerBounds } from '../socket/server-limits.ts';
 import type { AnonymousGuard } from './anonymous-guard.ts';
 import { errorCode, violation } from './frames.ts';
@@ -34,7 +34,7 @@ type Parts = {
 };
 
 export class ConnectionTimeouts {
-  readonly sending: Progress;
+  readonly sending: LinkProgress;
   hasSettings = false;
   receivedMs: number;
   headerBlockSinceMs = 0;
@@ -50,7 +50,7 @@ export class ConnectionTimeouts {
 
   constructor(parts: Parts, nowMs: number) {
     this.#parts = parts;
-    this.sending = new Progress(parts.bounds.arrivalMsMax);
+    this.sending = new LinkProgress(parts.bounds.arrivalMsMax);
     this.#sinceMs = nowMs;
     this.receivedMs = nowMs;
     this.#busyMs = nowMs;

@@ -17,7 +17,7 @@ import {
   settingId,
   windowBytesMax,
 } from './frames.ts';
-import type { Progress } from '../socket/progress.ts';
+import type { LinkProgress } from '../socket/progress.ts';
 import type { Stream } from './stream.ts';
 
 const noBytes = new Uint8Array();
@@ -41,7 +41,7 @@ export interface OutputOwner {
   onWritten(): void;
   /** The time of the last sweep. */
   readonly nowMs: number;
-  readonly reading?: Progress;
+  readonly reading?: LinkProgress;
 }
 
 export class ServerOutput {

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 /** Fewer bytes are no progress, so a client cannot hold its calls open with a trickle. */
 const stepBytes = 16_384;
 
-export class Progress {
+export class LinkProgress {
   readonly #stepMsMax: number;
   #bytes = 0;
   #steppedMs = -Infinity;
@@ -26,7 +26,7 @@ export class Progress {
 }
 
 /** Counts only output that had to wait for the client. */
-export class OutputProgress extends Progress {
+export class OutputProgress extends LinkProgress {
   /** As of the last sweep, if the socket had a backlog then. */
   #sentBytes: number | undefined = undefined;
 

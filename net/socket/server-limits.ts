@@ -25,11 +25,11 @@ export type ServerBounds = {
   readonly responseBytesMax: number;
   /** A response up to this size is exempt from that limit. */
   readonly smallResponseBytesMax: number;
-  /** Timeout for receiving a preface, a header block, or a request that makes no `Progress`. */
+  /** Timeout for receiving a preface, a header block, or a request that makes no `LinkProgress`. */
   readonly arrivalMsMax: number;
   /** A connection without calls gets GOAWAY after this long. */
   readonly idleMsMax: number;
-  /** Timeout for flushing a finished response that makes no `Progress`. */
+  /** Timeout for flushing a finished response that makes no `LinkProgress`. */
   readonly unreadMsMax: number;
   /** A silent client gets a PING after this long. */
   readonly keepaliveIntervalMs: number;

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
 import type { BackupRequest } from '../../../client/core/index.ts';
 import type { BackupContext } from '../../../cmd/backup/context.ts';
-import { Progress } from '../../../cmd/backup/progress.ts';
+import { ByteProgress } from '../../../cmd/backup/progress.ts';
 import { choosePartBytes, saveKept } from '../../../cmd/backup/save-kept.ts';
 import { findNotes, placeNote } from '../../../cmd/backup/save-note.ts';
 import { callSave } from '../../../cmd/backup/save-stream.ts';
@@ -60,7 +60,7 @@ function setUp(target: Location) {
   const job = {
     target,
     canRestart: true,
-    progress: new Progress('saving', context),
+    progress: new ByteProgress('saving', context),
     endpoints: [endpoint],
   };
   const name = target.kind === 'archive' ? target.name : nameOfArchive(fullHeader(), false);

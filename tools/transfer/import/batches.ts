@@ -5,7 +5,7 @@ import { inlineBlob } from '../../../api/model/index.ts';
 import { joinBlobs, type Unit } from '../blobs.ts';
 import { TransferError } from '../errors.ts';
 import { encodings, type Pages } from '../item.ts';
-import type { Position, Progress } from './marker.ts';
+import type { Position, ImportProgress } from './marker.ts';
 import { validate } from './validate.ts';
 
 /** Leaves room for the marker. Only an inline blob is larger, which fits a commit of its own. */
@@ -20,7 +20,7 @@ export type Batch = {
 };
 
 type BatchOptions = {
-  readonly from: Progress;
+  readonly from: ImportProgress;
   /** Each entry gets a check, and a commit has far fewer checks than mutations. */
   readonly hasChecks: boolean;
   /** Otherwise the positions are never stored, and their checksums stay that of `from`. */
@@ -131,7 +131,7 @@ function add(checksum: number, bytes: Uint8Array): number {
   return bytes.length === 0 ? checksum : crc32(bytes, checksum);
 }
 
-function changed({ entries, messages }: Progress): TransferError {
+function changed({ entries, messages }: ImportProgress): TransferError {
   const again = messages === 0 ? '' : `, which also enqueues ${messages} messages a second time`;
   return new TransferError(
     'SOURCE_CHANGED',

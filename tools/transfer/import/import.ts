@@ -11,7 +11,7 @@ import { isAtOrUnder, listIndexes } from '../indexes.ts';
 import { describe, type Message, type Notes, type Source } from '../item.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from './existing.ts';
-import { Marker, noProgress, type ImportCounts, type Progress } from './marker.ts';
+import { Marker, noProgress, type ImportCounts, type ImportProgress } from './marker.ts';
 import { SourceStamps } from './source-stamps.ts';
 import { StampedKeys } from './stamped-keys.ts';
 import { isRefusedByIndex, mutationsOf, noteUnusedRules, refused, toEnqueue } from './writes.ts';
@@ -57,7 +57,7 @@ class Import {
   readonly #source: Source;
   readonly #database: Database;
   readonly #options: ImportOptions;
-  readonly #marker: Marker<Progress>;
+  readonly #marker: Marker<ImportProgress>;
   readonly #keys: StampedKeys;
   readonly #stamps: SourceStamps;
   #progress = noProgress;
@@ -104,7 +104,7 @@ class Import {
   }
 
   /** Reads the next batch while the one before waits for the cluster. */
-  async #pass(from: Progress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
+  async #pass(from: ImportProgress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
     const { ifExists, expiries = [], notes, clock } = this.#options;
     const { read, readAfter } = this.#source;
     const pages =
@@ -217,7 +217,7 @@ class Import {
     return { entries, messages, expired };
   }
 
-  #after({ end }: Batch, plan: Plan, skipped: number): Progress {
+  #after({ end }: Batch, plan: Plan, skipped: number): ImportProgress {
     const before = this.#progress;
     return {
       units: end.units,

@@ -31,9 +31,9 @@ export type Position = {
   /** The key after which the source can go on, and the number of units up to that key. */
   readonly anchor?: { readonly key: Uint8Array; readonly units: number } | undefined;
 };
-export type Progress = ImportCounts & Position;
+export type ImportProgress = ImportCounts & Position;
 
-export const noProgress: Progress = {
+export const noProgress: ImportProgress = {
   units: 0,
   checksum: 0,
   entries: 0,

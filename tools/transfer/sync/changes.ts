@@ -6,7 +6,7 @@ import { batchBytesMax, bytesOf } from '../import/batches.ts';
 import type { SourceStamps } from '../import/source-stamps.ts';
 import { isRefusedByIndex, refused, toEnqueue } from '../import/writes.ts';
 import { describe, type Entry, type Message } from '../item.ts';
-import { indexOf, type Ledger } from './ledger.ts';
+import { indexOf, type SyncLedger } from './ledger.ts';
 import { hashOf } from './messages.ts';
 
 /** Each mutation has a check, and so has the marker. */
@@ -23,7 +23,7 @@ export type Change = {
 };
 
 type Options = {
-  readonly ledger: Ledger;
+  readonly ledger: SyncLedger;
   readonly stamps: SourceStamps;
   /** The newest entry that the survey found. */
   readonly surveyedIndex: number;

@@ -37,7 +37,7 @@ export function indexOf({ versionstamp }: Entry): number {
   return orderOfVersionstamp(versionstamp) > 0 ? index + 1 : index;
 }
 
-export class Ledger {
+export class SyncLedger {
   /** Undefined before the first pass. */
   account: Account | undefined;
   /** The log indexes of this pass's commits. */

@@ -9,7 +9,7 @@ import { findRule, mutationsOf, type Keyed } from '../import/writes.ts';
 import type { Entry, Message, Pages, Source } from '../item.ts';
 import { BlobCopy } from './blob-copy.ts';
 import { Changes } from './changes.ts';
-import { Ledger, type Account } from './ledger.ts';
+import { SyncLedger, type Account } from './ledger.ts';
 import { HeldMessages } from './messages.ts';
 import type { SyncOptions } from './options.ts';
 import { pair } from './pair.ts';
@@ -52,7 +52,7 @@ class Pass {
   readonly #database: Database;
   readonly #options: SyncOptions;
   readonly #selection: Selection;
-  readonly #ledger: Ledger;
+  readonly #ledger: SyncLedger;
   readonly #found: Differences = {
     entries: 0,
     messages: 0,
@@ -76,7 +76,7 @@ class Pass {
     this.#source = source;
     this.#database = database;
     this.#options = options;
-    this.#ledger = new Ledger(database.kv, options.prefix);
+    this.#ledger = new SyncLedger(database.kv, options.prefix);
   }
 
   async run(): Promise<Differences> {

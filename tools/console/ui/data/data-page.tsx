@@ -28,7 +28,7 @@ import type { Sheet } from './table/lines.ts';
 import { SearchStatus } from './table/search-status.tsx';
 import { focusTable, SelectionActions, useSelection } from './table/selection.tsx';
 import { useSearch } from './table/use-search.ts';
-import type { Progress } from './table/use-search.ts';
+import type { SearchProgress } from './table/use-search.ts';
 import { ExportDialog, ImportDialog } from './transfer-dialogs.tsx';
 import { fieldsOf, hrefOf, isSearch, pathOf, useView } from './view.ts';
 import type { Db, View } from './view.ts';
@@ -220,7 +220,13 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   );
 }
 
-function NoKeys({ sheet, progress }: { sheet: Sheet; progress: Progress | undefined }): ReactNode {
+function NoKeys({
+  sheet,
+  progress,
+}: {
+  sheet: Sheet;
+  progress: SearchProgress | undefined;
+}): ReactNode {
   const { prefix, previous, next } = sheet;
   if (progress) {
     const title = (previous ?? next) === null ? 'No entries match' : 'No matches on this page';

@@ -73,7 +73,7 @@ export function ExportDialog(props: {
       </p>
       <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
-      <Progress status={status} verb="Exported" />
+      <TransferProgress status={status} verb="Exported" />
     </Dialog>
   );
 }
@@ -161,7 +161,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
       {start.isSuccess && (
         <div key={status.data?.state} ref={reveal}>
-          <Progress status={status} verb="Imported" />
+          <TransferProgress status={status} verb="Imported" />
         </div>
       )}
     </Dialog>
@@ -216,7 +216,7 @@ function hasEnded({
   return error !== null || data?.state === 'done' || data?.state === 'failed';
 }
 
-function Progress({
+function TransferProgress({
   status,
   verb,
 }: {

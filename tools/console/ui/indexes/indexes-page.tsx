@@ -18,7 +18,7 @@ import type { Db } from '../data/view.ts';
 import { CreateIndexDialog } from './create-dialog.tsx';
 import { useIndexes } from './use-indexes.ts';
 import { VerifyDialog } from './verify-dialog.tsx';
-import { Progress } from './progress.tsx';
+import { ProgressBar } from './progress.tsx';
 
 /** A dialog keeps the database that it was opened for, whatever the browser's Back button does. */
 type Task = { readonly db: Db } & (
@@ -211,7 +211,7 @@ function State({ index }: { index: Index }): ReactNode {
       {state === 'building' && (
         <span className="muted">{plural(scanned, 'entry', 'entries')} read</span>
       )}
-      <Progress label={`Build of ${name}`} {...index} />
+      <ProgressBar label={`Build of ${name}`} {...index} />
     </span>
   );
 }

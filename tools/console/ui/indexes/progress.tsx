@@ -4,7 +4,7 @@ import { formatDuration } from '../components/index.ts';
 
 type Props = Pick<Index, 'permille' | 'remainingMs'> & { label: string };
 
-export function Progress({ label, permille, remainingMs }: Props): ReactNode {
+export function ProgressBar({ label, permille, remainingMs }: Props): ReactNode {
   if (permille === undefined) return null;
   return (
     <>

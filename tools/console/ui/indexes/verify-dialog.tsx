@@ -5,7 +5,7 @@ import type { VerifyStep } from '../../server/indexes/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Button, Dialog, Notice, plural } from '../components/index.ts';
 import type { Db } from '../data/view.ts';
-import { Progress } from './progress.tsx';
+import { ProgressBar } from './progress.tsx';
 
 const problemsMax = 20;
 
@@ -59,7 +59,7 @@ export function VerifyDialog({
         {isRunning && <span className="spinner" />}
         {plural(checked, 'entry', 'entries')} checked.
         {isRunning && (
-          <Progress
+          <ProgressBar
             label="Progress"
             permille={permille}
             remainingMs={permille ? (tookMs * (1000 - permille)) / permille : undefined}

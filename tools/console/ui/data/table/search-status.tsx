@@ -8,11 +8,11 @@ import { Badge, Button, Icon, plural } from '../../components/index.ts';
 import { Visible } from '../text.tsx';
 import { firstPage, hrefOf } from '../view.ts';
 import type { View } from '../view.ts';
-import type { Progress } from './use-search.ts';
+import type { SearchProgress } from './use-search.ts';
 
 type Props = {
   view: View;
-  progress: Progress;
+  progress: SearchProgress;
   indexes: readonly Index[];
   isReadOnly: boolean;
   onCreateIndex: (fields: readonly string[]) => void;

@@ -24,7 +24,7 @@ type Run = {
   readonly error?: Error;
 };
 
-export type Progress = Pick<SearchStep, 'method' | 'scanned'> & {
+export type SearchProgress = Pick<SearchStep, 'method' | 'scanned'> & {
   readonly state: 'running' | 'stopped' | 'done';
   readonly isLive: boolean;
   readonly error: Error | undefined;
@@ -35,7 +35,7 @@ export type Progress = Pick<SearchStep, 'method' | 'scanned'> & {
 type Search = {
   readonly query: UseQueryResult;
   readonly sheet?: Sheet;
-  readonly progress?: Progress;
+  readonly progress?: SearchProgress;
 };
 
 /** The search starts again when `indexes` changes. */
@@ -94,7 +94,7 @@ export function useSearch(view: View, indexes: string): Search {
   const lines = sheet.lines
     .map((line, at) => (current ? { ...line, entry: current[at] ?? null } : line))
     .filter(({ entry }) => entry !== null);
-  const progress: Progress = {
+  const progress: SearchProgress = {
     method: total.method,
     scanned: total.scanned,
     state: total.cursor === '' ? 'done' : isStopped ? 'stopped' : 'running',
