@@ -16,7 +16,7 @@ import type {
 } from './types.ts';
 import { KvorumCallError, notApplied } from './core/errors.ts';
 import type { BlobPieces } from './core/blob-upload.ts';
-import type { Turn } from './order/turn.ts';
+import type { Ticket } from './order/turn.ts';
 import type { BlobPart } from './core/blob-client.ts';
 
 type Uploaded = { readonly blob: number; readonly bytes: number };
@@ -24,7 +24,7 @@ type Uploaded = { readonly blob: number; readonly bytes: number };
 type Upload = {
   readonly source: KvBlobSource;
   readonly options: KvCallOptions;
-  readonly turn: Turn;
+  readonly ticket: Ticket;
 };
 
 /** A silent source gives way after this share of the timeout, just before the calls that wait for the upload would fail. */
@@ -34,7 +34,7 @@ const silenceCheckMs = 50;
 /** Uploads `source` and passes it to `commit`. Throws `TypeError` for a source that is invalid or too large. */
 export async function uploadBlob<Result>(
   calls: Calls,
-  { source, options, turn }: Upload,
+  { source, options, ticket }: Upload,
   commit: (uploaded: Uploaded) => Promise<Result>,
 ): Promise<Result> {
   const { timeoutMs } = calls.reads.optionsOf(options);
@@ -50,7 +50,7 @@ export async function uploadBlob<Result>(
   try {
     const { signal } = end;
     const uploading = calls.client.blobs.upload(
-      watchSource(calls, pieces, turn, end, timeoutMs),
+      watchSource(calls, pieces, ticket, end, timeoutMs),
       commitUploaded,
       { timeoutMs, signal },
     );
@@ -70,7 +70,7 @@ export async function uploadBlob<Result>(
 async function* watchSource(
   calls: Calls,
   pieces: BlobPieces,
-  turn: Turn,
+  ticket: Ticket,
   end: AbortController,
   timeoutMs: number,
 ): AsyncGenerator<Uint8Array> {
@@ -78,11 +78,11 @@ async function* watchSource(
   const silentMsMax = silentShare * Math.max(timeoutMs, calls.timeoutOf({}));
   let timer: Timer | undefined;
   const giveWay = (): void => {
-    if (!order.isAwaited(turn)) {
+    if (!order.isAwaited(ticket)) {
       timer = clock.after(silenceCheckMs, giveWay);
       return;
     }
-    order.onProgress(turn);
+    order.onProgress(ticket);
     end.abort(
       notApplied(
         'DEADLINE_EXCEEDED',
@@ -95,7 +95,7 @@ async function* watchSource(
     timer = clock.after(silentMsMax, giveWay);
     for await (const piece of pieces) {
       timer.cancel();
-      order.onProgress(turn);
+      order.onProgress(ticket);
       yield piece;
       timer = clock.after(silentMsMax, giveWay);
     }

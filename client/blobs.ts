@@ -20,7 +20,7 @@ import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
 import { toEntriesMaybe } from './internal/entries.ts';
 import { encodeReadKey } from './internal/keys.ts';
 import { iterableStream } from './internal/iterable-stream.ts';
-import { inTurn, type Placed } from './order/held-keys.ts';
+import { heldTicket, type Placed } from './order/held-keys.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
@@ -60,20 +60,20 @@ export async function setBlob<Result>(
   const key = [...params.key];
   const { expireIn } = options;
   const { timeoutMs, signal } = options;
-  const held = options[inTurn];
+  const held = options[heldTicket];
   // The chunks need no order, so only the commit waits for the earlier calls on the key.
-  const turn =
+  const ticket =
     held ??
     calls.placeWrites(
       [encodeReadKey(key)],
       isBytes(source) || isBlob(source) ? 'upload' : 'stream',
     );
-  const placed: KvCallOptions & Placed = { timeoutMs, signal, [inTurn]: turn };
+  const placed: KvCallOptions & Placed = { timeoutMs, signal, [heldTicket]: ticket };
   const upload = (): Promise<Result> =>
-    uploadBlob(calls, { source, options, turn }, ({ blob, bytes }) =>
+    uploadBlob(calls, { source, options, ticket }, ({ blob, bytes }) =>
       commit([{ type: 'setBlob', key, blob, bytes, expireIn }], placed),
     );
-  return await (held ? upload() : calls.endingTurn(turn, upload));
+  return await (held ? upload() : calls.endingTicket(ticket, upload));
 }
 
 /** Implements `Kv.getBlob`. */

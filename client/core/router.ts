@@ -19,7 +19,7 @@ import type { KvorumCallError } from './errors.ts';
 import { transferMsMax, type LinkPace } from './link-pace.ts';
 import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
-import { inTurn, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
+import { roundRobin, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
 import type { TokenSource } from './token-source.ts';
 import { TokenUse } from './token-use.ts';
 import type { CallTiming, ClientChannel, LeaderHints, NodeRanking } from './transport.ts';
@@ -234,7 +234,7 @@ export class Router {
       onLeave: (channel) => this.#leave(channel),
     };
     return {
-      endpoints: this.current().hidesConnections ? inTurn(route) : new StreamRoute(route),
+      endpoints: this.current().hidesConnections ? roundRobin(route) : new StreamRoute(route),
       clock,
       tokens,
       connection,

@@ -80,7 +80,7 @@ export class ClientSession<Options> {
   }
 
   /** Keeps a write from being applied later, by an empty write with its number. Fails if that write came first. */
-  async fence(seq: number, options: Options): Promise<unknown> {
+  async sendBarrier(seq: number, options: Options): Promise<unknown> {
     const session = { id: this.#id, seq, ackedUpTo: Math.min(this.#ackedUpTo, seq - 1) };
     return await this.#calls.atomic({ checks: [], mutations: [] }, session, options);
   }

@@ -11,9 +11,9 @@ import { isError } from '../../base/realms.ts';
 import { nextTurn, within } from '../../base/waits.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
-import { inTurn, isPlaced, type Placed } from '../order/held-keys.ts';
+import { heldTicket, isPlaced, type Placed } from '../order/held-keys.ts';
 import type { Holder } from '../order/key-lines.ts';
-import type { Fence, Turn } from '../order/turn.ts';
+import type { Barrier, Ticket } from '../order/turn.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
 import type { Rivals } from '../transaction/rivals.ts';
@@ -260,34 +260,34 @@ export class Calls {
     await within(this.clock, consumerDrainMsMax, Promise.allSettled(this.#consumers));
   }
 
-  /** Runs `work` once the turn has come (A-12), synchronously if it has. Then ends the turn. */
-  inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T> {
-    if (turn.pendingCount === 0) return this.endingTurn(turn, work);
+  /** Runs `work` once the ticket is due (A-12), synchronously if it is. Then ends the ticket. */
+  whenDue<T>(ticket: Ticket, deadline: Deadline, work: () => Promise<T>): Promise<T> {
+    if (ticket.pendingCount === 0) return this.endingTicket(ticket, work);
     // Once `work` has begun, only its own commits can say what an abort or a close means for their outcome.
-    const whenDue = (): Promise<void> => this.order.run(turn, deadline, () => Promise.resolve());
-    return this.endingTurn(turn, () => this.run(whenDue, deadline.signal).then(work));
+    const wait = (): Promise<void> => this.order.run(ticket, deadline, () => Promise.resolve());
+    return this.endingTicket(ticket, () => this.run(wait, deadline.signal).then(work));
   }
 
-  /** Ends the turn when `work` has settled. */
-  endingTurn<T>(turn: Turn, work: () => Promise<T>): Promise<T> {
+  /** Ends the ticket when `work` has settled. */
+  endingTicket<T>(ticket: Ticket, work: () => Promise<T>): Promise<T> {
     try {
       const result = work();
       result.then(
-        () => this.order.onSuccess(turn),
-        () => this.order.end(turn),
+        () => this.order.onSuccess(ticket),
+        () => this.order.end(ticket),
       );
       return result;
     } catch (error) {
-      this.order.end(turn);
+      this.order.end(ticket);
       throw error;
     }
   }
 
-  /** Returns one turn for an operation of several requests. Its calls on `keys` must pass the turn in their options. */
-  placeWrites(keys: readonly Uint8Array[], holder: Holder): Turn {
-    const turn = this.order.begin();
-    for (const key of keys) this.order.lines.addWrite(turn, key, holder);
-    return turn;
+  /** Returns one ticket for an operation of several requests. Its calls on `keys` must pass the ticket in their options. */
+  placeWrites(keys: readonly Uint8Array[], holder: Holder): Ticket {
+    const ticket = this.order.begin();
+    for (const key of keys) this.order.lines.addWrite(ticket, key, holder);
+    return ticket;
   }
 
   /** Implements `holdingKeys`. */
@@ -298,9 +298,9 @@ export class Calls {
   ): Promise<T> {
     if (isPlaced(options)) return work(options);
     const deadline = this.deadlineOf(options);
-    const turn = this.placeWrites(keys, 'write');
+    const ticket = this.placeWrites(keys, 'write');
     const { timeoutMs, signal } = options;
-    return this.inTurn(turn, deadline, () => work({ timeoutMs, signal, [inTurn]: turn }));
+    return this.whenDue(ticket, deadline, () => work({ timeoutMs, signal, [heldTicket]: ticket }));
   }
 
   /**
@@ -309,61 +309,61 @@ export class Calls {
    */
   commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
     const deadline = this.deadlineOf(options);
-    const held = options[inTurn];
+    const held = options[heldTicket];
     if (held) return this.whenShown(write.mutations, this.send(write, deadline, held));
     this.checkOpen();
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
-    const turn = this.order.begin();
-    this.order.lines.addCommit(turn, write, readCount);
-    turn.mayFollow = true;
+    const ticket = this.order.begin();
+    this.order.lines.addCommit(ticket, write, readCount);
+    ticket.mayFollow = true;
     // The leader holds these commits back for a while, so their successors would overtake them.
-    turn.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
-    const committed = this.endingTurn(turn, () => this.send(write, deadline, turn));
-    if (readCount > 0) committed.catch(() => this.#fenceAllKeys(write, turn));
+    ticket.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
+    const committed = this.endingTicket(ticket, () => this.send(write, deadline, ticket));
+    if (readCount > 0) committed.catch(() => this.#addBarriers(write, ticket));
     return this.whenShown(write.mutations, committed);
   }
 
-  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the fence too. */
-  #fenceAllKeys(write: AtomicWrite, { fences }: Turn): void {
-    if (fences === undefined) return;
-    const turn = this.order.begin();
-    this.order.lines.addCommit(turn, write, 0);
-    turn.fences = fences;
-    this.order.end(turn);
+  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the barrier too. */
+  #addBarriers(write: AtomicWrite, { barriers }: Ticket): void {
+    if (barriers === undefined) return;
+    const ticket = this.order.begin();
+    this.order.lines.addCommit(ticket, write, 0);
+    ticket.barriers = barriers;
+    this.order.end(ticket);
   }
 
   /** Like `commit`, for a write that has its place. */
-  send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome> {
+  send(write: AtomicWrite, deadline: Deadline, ticket: Ticket): Promise<AtomicOutcome> {
     const { order } = this;
-    let sent: Fence | undefined;
-    const send: Send = (name, fence, request) => {
-      sent = fence;
+    let sent: Barrier | undefined;
+    const send: Send = (name, barrier, request) => {
+      sent = barrier;
       const outcome = request();
-      order.onSent(turn, name);
+      order.onSent(ticket, name);
       return outcome;
     };
     const attempt = (): Promise<AtomicOutcome> => {
       if (this.#isClosed) return Promise.reject(this.#closedError());
-      const after = order.predecessorsOf(turn);
+      const after = order.predecessorsOf(ticket);
       if (!after) return this.sender.commit(write, deadline, send);
       return this.sender.commit({ after, ...write }, deadline, send).catch((error: unknown) => {
         if (!order.mustRepeat(error)) throw error;
         sent = undefined;
-        return order.repeat(turn, deadline, attempt);
+        return order.repeat(ticket, deadline, attempt);
       });
     };
     const explain = (error: unknown): unknown => {
       const explained =
         (sent ? undefined : this.#departure) ??
         explainCommitFailure(error, sent !== undefined, deadline.signal);
-      turn.hasFailed = true;
+      ticket.hasFailed = true;
       if (sent && explained instanceof OutcomeUnknownError)
-        turn.fences = [...(turn.fences ?? []), sent];
+        ticket.barriers = [...(ticket.barriers ?? []), sent];
       sent = undefined;
       return explained;
     };
-    return this.run(() => order.run(turn, deadline, attempt), deadline.signal, explain);
+    return this.run(() => order.run(ticket, deadline, attempt), deadline.signal, explain);
   }
 
   async renewToken(options: CallOptions): Promise<void> {

@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import { isPlaced, unordered, type Placed } from '../order/held-keys.ts';
-import type { Turn } from '../order/turn.ts';
+import type { Ticket } from '../order/turn.ts';
 import type { Deadline } from './deadline.ts';
 import type { Sender } from './sender.ts';
 import { wrongType, versionstampOf } from './keys.ts';
@@ -52,7 +52,7 @@ type ReadCalls = {
   checkOpen(): void;
   timeoutOf(options: CallOptions): number;
   deadlineOf(options: CallOptions): Deadline;
-  endingTurn<T>(turn: Turn, work: () => Promise<T>): Promise<T>;
+  endingTicket<T>(ticket: Ticket, work: () => Promise<T>): Promise<T>;
   run<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T>;
 };
 
@@ -66,8 +66,8 @@ export class Reads {
   /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
   async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
     const keyCount = Math.min(keys.length, keysPerReadMax);
-    const place = (turn: Turn): void => {
-      for (const key of keys) this.#calls.order.lines.addRead(turn, key);
+    const place = (ticket: Ticket): void => {
+      for (const key of keys) this.#calls.order.lines.addRead(ticket, key);
     };
     return await this.#runRead(options, keyCount, place, async (readOptions, deadline) => {
       const entries: ClientEntry[] = [];
@@ -85,16 +85,16 @@ export class Reads {
     const { gets } = this.#calls.sender;
     if (gets === undefined) return (await this.get([key], {}))[0];
     this.#calls.checkOpen();
-    const turn = this.#calls.order.begin();
-    this.#calls.order.lines.addRead(turn, key);
+    const ticket = this.#calls.order.begin();
+    this.#calls.order.lines.addRead(ticket, key);
     try {
       const wholeMs = this.#calls.timeoutOf({});
       let timeoutMs = wholeMs;
-      if (turn.pendingCount > 0) {
+      if (ticket.pendingCount > 0) {
         const deadline = this.#calls.deadlineOf({});
         const leftMs = (): Promise<number> => Promise.resolve(deadline.leftMs);
         timeoutMs = await this.#calls.run(
-          () => this.#calls.order.run(turn, deadline, leftMs),
+          () => this.#calls.order.run(ticket, deadline, leftMs),
           undefined,
         );
       }
@@ -103,10 +103,10 @@ export class Reads {
       const entry =
         (await batched?.entries)?.[batched?.position ?? 0] ??
         (await this.get([key], { ...unordered, timeoutMs }))[0];
-      this.#calls.order.onProgress(turn);
+      this.#calls.order.onProgress(ticket);
       return entry;
     } finally {
-      this.#calls.order.end(turn);
+      this.#calls.order.end(ticket);
     }
   }
 
@@ -120,7 +120,7 @@ export class Reads {
     empty: Total,
     add: (total: Total, page: ListPage) => Total,
   ): Promise<Total> {
-    const place = (turn: Turn): void => this.#calls.order.lines.addRangeRead(turn, range);
+    const place = (ticket: Ticket): void => this.#calls.order.lines.addRangeRead(ticket, range);
     return await this.#runRead(
       options,
       undefined,
@@ -162,7 +162,7 @@ export class Reads {
 
   /** Opens a view that has this client's earlier writes, or keeps an open view from ending. */
   async touchView(options: ViewedOptions): Promise<void> {
-    const place = (turn: Turn): void => this.#calls.order.lines.addRangeRead(turn);
+    const place = (ticket: Ticket): void => this.#calls.order.lines.addRangeRead(ticket);
     await this.#runRead(options, 0, place, (limits) => this.#calls.client.get([], limits));
   }
 
@@ -198,11 +198,11 @@ export class Reads {
     };
   }
 
-  /** Runs a read in its turn, and when the pacer has room. */
+  /** Runs a read when its ticket is due, and the pacer has room. */
   #runRead<T>(
     options: KvReadOptions & Placed,
     keyCount: number | undefined,
-    place: ((turn: Turn) => void) | undefined,
+    place: ((ticket: Ticket) => void) | undefined,
     read: (readOptions: ReadOptions, deadline: Deadline) => Promise<T>,
   ): Promise<T> {
     this.#calls.checkOpen();
@@ -214,10 +214,10 @@ export class Reads {
       this.#calls.sender.pacing?.read(consistency, keyCount, deadline, start) ?? start();
     if (!place || consistency === 'eventual' || isPlaced(options))
       return this.#calls.run(send, signal);
-    const turn = this.#calls.order.begin();
-    place(turn);
-    return this.#calls.endingTurn(turn, () =>
-      this.#calls.run(() => this.#calls.order.run(turn, deadline, send), signal),
+    const ticket = this.#calls.order.begin();
+    place(ticket);
+    return this.#calls.endingTicket(ticket, () =>
+      this.#calls.run(() => this.#calls.order.run(ticket, deadline, send), signal),
     );
   }
 

@@ -1,6 +1,6 @@
 import type { Predecessor } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
-import type { Fence } from '../order/turn.ts';
+import type { Barrier } from '../order/turn.ts';
 import type { Deadline } from './deadline.ts';
 import type { GetBatcher } from './get-batcher.ts';
 import type { WriteBatcher } from './write-batcher.ts';
@@ -8,7 +8,7 @@ import type { WriteBatcher } from './write-batcher.ts';
 /** Wraps the `request` that hands a commit to the transport. The commit's successors may be sent before this returns. */
 export type Send = (
   name: Predecessor,
-  fence: Fence,
+  barrier: Barrier,
   request: () => Promise<AtomicOutcome>,
 ) => Promise<AtomicOutcome>;
 
@@ -20,7 +20,7 @@ export type Sender = {
   readonly gets?: GetBatcher;
   readonly writes?: WriteBatcher | undefined;
   readonly pacing?: {
-    /** Starts a read when it is its turn. A range has no `keyCount`. */
+    /** Starts a read when the pacer has room. A range has no `keyCount`. */
     read<T>(
       consistency: 'strong' | 'eventual',
       keyCount: number | undefined,

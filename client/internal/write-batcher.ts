@@ -11,7 +11,7 @@ import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import type { OlderNodes } from '../core/older-nodes.ts';
 import type { CallOrder } from '../order/call-order.ts';
-import type { Turn } from '../order/turn.ts';
+import type { Ticket } from '../order/turn.ts';
 import type { Deadline } from './deadline.ts';
 import { countPlain, expires, lacksRepeatedKeys } from './older-batches.ts';
 
@@ -30,7 +30,7 @@ type Results = readonly (string | Error)[];
 type BatchedWrite = { readonly versionstamps: Promise<Results>; readonly position: number };
 
 type Batch = {
-  readonly turn: Turn;
+  readonly ticket: Ticket;
   readonly deadline: Deadline;
   readonly kind: Mutation['kind'];
   readonly mutations: Mutation[];
@@ -45,18 +45,18 @@ type CommitCalls = {
   readonly order: CallOrder;
   readonly olderNodes: OlderNodes;
   deadlineOf(options: object): Deadline;
-  inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T>;
-  send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome>;
+  whenDue<T>(ticket: Ticket, deadline: Deadline, work: () => Promise<T>): Promise<T>;
+  send(write: AtomicWrite, deadline: Deadline, ticket: Ticket): Promise<AtomicOutcome>;
 };
 
 export class WriteBatcher {
   readonly #calls: CommitCalls;
   readonly #defer: ((task: () => void) => void) | undefined;
-  readonly #unsent = new Map<Turn, Batch>();
+  readonly #unsent = new Map<Ticket, Batch>();
   /** The batch of this tick, which waits for no other call. */
   #open: Batch | undefined;
   /** The batches that gather writes until their predecessors are over, or another commit is made. */
-  readonly #gathering = new Set<Turn>();
+  readonly #gathering = new Set<Ticket>();
 
   /** `defer` runs a task when the calls of this tick have been made. Without it, only writes that wait are batched. */
   constructor(calls: CommitCalls, defer?: (task: () => void) => void) {
@@ -80,7 +80,7 @@ export class WriteBatcher {
     const isNew = !batch || isOld || !fits(batch, mutation, bytes);
     if (!batch || isNew)
       batch = last ? this.#begin(mutation, waitingBytesMax) : this.#beginTick(mutation);
-    order.lines.addWrite(batch.turn, key, 'write');
+    order.lines.addWrite(batch.ticket, key, 'write');
     batch.bytesLeft -= bytes;
     batch.keyBytes += key.length;
     const position = batch.mutations.push(mutation) - 1;
@@ -91,15 +91,15 @@ export class WriteBatcher {
   /** Lets every batch go, so that the next commit can follow at once. */
   flush(): void {
     this.#sendOpen();
-    if (this.#gathering.size > 0) for (const turn of this.#gathering) this.#release(turn);
+    if (this.#gathering.size > 0) for (const ticket of this.#gathering) this.#release(ticket);
   }
 
   #sendOpen(): void {
     const batch = this.#open;
     if (batch === undefined) return;
     this.#open = undefined;
-    batch.turn.mayFollow = true;
-    batch.settle(this.#calls.inTurn(batch.turn, batch.deadline, () => this.#send(batch)));
+    batch.ticket.mayFollow = true;
+    batch.settle(this.#calls.whenDue(batch.ticket, batch.deadline, () => this.#send(batch)));
   }
 
   #beginTick(first: Mutation): Batch {
@@ -113,9 +113,9 @@ export class WriteBatcher {
     const versionstamps = new Promise<Results>((resolve) => {
       settle = resolve;
     });
-    const [turn, deadline] = [this.#calls.order.begin(), this.#calls.deadlineOf({})];
+    const [ticket, deadline] = [this.#calls.order.begin(), this.#calls.deadlineOf({})];
     const batch = {
-      turn,
+      ticket,
       deadline,
       kind,
       mutations: [],
@@ -124,43 +124,43 @@ export class WriteBatcher {
       versionstamps,
       settle,
     };
-    this.#unsent.set(turn, batch);
+    this.#unsent.set(ticket, batch);
     return batch;
   }
 
-  #gather(batch: Batch, last: Turn): void {
-    const { turn, deadline } = batch;
+  #gather(batch: Batch, last: Ticket): void {
+    const { ticket, deadline } = batch;
     this.#release(last);
-    this.#gathering.add(turn);
-    const sent = this.#calls.inTurn(turn, deadline, async () => {
+    this.#gathering.add(ticket);
+    const sent = this.#calls.whenDue(ticket, deadline, async () => {
       // The callers of the batch before this one may write the key again.
       if (this.#defer) await new Promise<void>(this.#defer);
       return await this.#send(batch);
     });
-    sent.catch(() => this.#forget(turn));
+    sent.catch(() => this.#forget(ticket));
     batch.settle(sent);
   }
 
-  #release(turn: Turn): void {
-    if (!this.#gathering.delete(turn)) return;
-    turn.mayFollow = true;
-    this.#calls.order.setInFlight(turn, false);
+  #release(ticket: Ticket): void {
+    if (!this.#gathering.delete(ticket)) return;
+    ticket.mayFollow = true;
+    this.#calls.order.setInFlight(ticket, false);
   }
 
-  #forget(turn: Turn): void {
-    this.#unsent.delete(turn);
-    this.#gathering.delete(turn);
+  #forget(ticket: Ticket): void {
+    this.#unsent.delete(ticket);
+    this.#gathering.delete(ticket);
   }
 
-  #send({ turn, mutations, deadline }: Batch): Promise<Results> {
-    this.#forget(turn);
-    turn.mayLead = true;
-    return this.#sendParts(turn, mutations, deadline);
+  #send({ ticket, mutations, deadline }: Batch): Promise<Results> {
+    this.#forget(ticket);
+    ticket.mayLead = true;
+    return this.#sendParts(ticket, mutations, deadline);
   }
 
   /** Takes several requests if a node postpones the rest of the batch or refuses a write, or the cluster is older. */
   async #sendParts(
-    turn: Turn,
+    ticket: Ticket,
     mutations: readonly Mutation[],
     first: Deadline,
     countMax = commitsMax,
@@ -172,17 +172,17 @@ export class WriteBatcher {
       const isOlder = calls.olderNodes.lacks('repeatedKeys');
       const part = rest.slice(0, Math.min(countMax, isOlder ? countPlain(rest) : Infinity));
       // A successor that named one part would overtake the others.
-      if (deadline !== first || part.length < rest.length) calls.order.withdraw(turn);
+      if (deadline !== first || part.length < rest.length) calls.order.withdraw(ticket);
       const write = { checks: [], mutations: part, areSeparate: part.length > 1, isPartial: true };
       try {
-        if (turn.fences) throw notApplied('DEADLINE_EXCEEDED', afterUnknown);
-        results = results.concat(resultsOf(part.length, await calls.send(write, deadline, turn)));
+        if (ticket.barriers) throw notApplied('DEADLINE_EXCEEDED', afterUnknown);
+        results = results.concat(resultsOf(part.length, await calls.send(write, deadline, ticket)));
       } catch (error) {
         const failure = isError(error) ? error : new Error(String(error));
         const code = error instanceof KvorumCallError ? error.code : '';
         if (lacksRepeatedKeys(code, part)) calls.olderNodes.onRefused('repeatedKeys');
         else if (part.length > 1 && mutationRefusals.includes(code))
-          results = results.concat(await this.#sendApart(turn, part, code, failure));
+          results = results.concat(await this.#sendApart(ticket, part, code, failure));
         else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
       }
     }
@@ -191,7 +191,7 @@ export class WriteBatcher {
 
   /** Finds the refused writes. Each key gets a request of its own, and the values of one key go one by one. */
   async #sendApart(
-    turn: Turn,
+    ticket: Ticket,
     part: readonly Mutation[],
     code: string,
     failure: Error,
@@ -200,13 +200,13 @@ export class WriteBatcher {
     const names = part.map(({ key }) => hexOf(key));
     const keys = [...new Set(names)];
     if (keys.length === 1 && code === 'PERMISSION_DENIED') return part.map(() => failure);
-    calls.order.withdraw(turn);
-    await calls.order.run(turn, calls.deadlineOf({}), () => Promise.resolve());
+    calls.order.withdraw(ticket);
+    await calls.order.run(ticket, calls.deadlineOf({}), () => Promise.resolve());
     const sending = keys.map(async (key) => {
       const own = part.filter((_, at) => names[at] === key);
       return [
         ...(await this.#sendParts(
-          turn,
+          ticket,
           own,
           calls.deadlineOf({}),
           keys.length > 1 ? commitsMax : 1,

@@ -90,7 +90,7 @@ export class Writer {
     const [name, sentAt] = [session.next, this.#clock.wall()];
     const outcome = send(
       name,
-      () => session.fence(name.seq, {}),
+      () => session.sendBarrier(name.seq, {}),
       () => session.atomic(write, deadline.limits),
     );
     const onSuccess = (result: AtomicOutcome): AtomicOutcome => {

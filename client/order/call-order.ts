@@ -2,9 +2,14 @@
  * Decides when a call starts (A-12, A-20). A read waits until the earlier writes of its keys are over. A commit is sent as
  * soon as its predecessors are in flight: it names them, and the cluster executes it only after them.
  *
- * For example, a program makes the commits A, B and C on one key. All three leave at once; B names A, and C names B. If a
- * proxy loses A, the cluster refuses B and C as OUT_OF_ORDER. They wait here until the retry of A has succeeded, and are
- * sent again.
+ * For example, a program calls these on one key, without awaiting them: the commits A and B, a get, and the commit C.
+ *
+ * 1. Each call gets a `Ticket`, which `KeyLines` puts behind the ticket before it.
+ * 2. A and B leave at once, and B names A. The get waits until B is over, and C waits for the get.
+ * 3. A proxy loses A, so the cluster refuses B as OUT_OF_ORDER. B waits here, and is sent again behind the retry of A.
+ * 4. B times out on its way. Its caller gets `OutcomeUnknownError`, but B may still arrive, so its ticket is not over.
+ * 5. Because the get waits, B's barrier is sent: an empty commit with B's name. The cluster applies only the first of the two.
+ * 6. The barrier's response ends B's ticket. The get starts, and then C, which a late B can no longer overwrite.
  */
 import { predecessorsMax } from '../../api/limits.ts';
 import type { Predecessor } from '../../api/model/index.ts';
@@ -15,11 +20,11 @@ import type { Deadline } from '../internal/deadline.ts';
 import { WaitingCalls } from '../internal/waiting-calls.ts';
 import { Heartbeats, silenceMs } from './heartbeats.ts';
 import { KeyLines } from './key-lines.ts';
-import { Turn } from './turn.ts';
+import { Ticket } from './turn.ts';
 
 /** The writes of unknown outcome that are remembered. */
 const doubtsMax = 4096;
-/** A waiting call looks this often for a fence to send. The pause grows with the wait. */
+/** A waiting call looks this often for a barrier to send. The pause grows with the wait. */
 const checkMs = 100;
 /** Where requests are isolated: the first pause between two looks at the earlier calls. */
 const pollMs = 2;
@@ -34,12 +39,15 @@ export class CallOrder {
   /** Only as in workerd, where a promise belongs to one request. There, a waiting call polls. */
   readonly #heartbeats: Heartbeats | undefined;
   readonly #waiting: WaitingCalls;
-  /** The turns that last until their fences have succeeded, the oldest first, and when these may be sent. */
-  readonly #doubts = new Map<Turn, number>();
-  readonly #ready: Turn[] = [];
-  /** How long a chain of names may be. A refusal wastes the rest of its chain, so chains then grow only with successes. */
+  /** The tickets that last until their barriers have succeeded, the oldest first, and when these may be sent. */
+  readonly #doubts = new Map<Ticket, number>();
+  readonly #ready: Ticket[] = [];
+  /**
+   * How long a chain of names may be. If the cluster refuses one commit, it refuses all that follow in the chain, and each
+   * retry would send them all again. So after a refusal, chains grow only with successes.
+   */
   #depthMax = Infinity;
-  #fencedAt = -Infinity;
+  #barriersSentAt = -Infinity;
   #waitCount = 0;
 
   constructor(clock: Clock, olderNodes: OlderNodes, timeoutMs: number, isolatesRequests: boolean) {
@@ -47,7 +55,7 @@ export class CallOrder {
     this.#olderNodes = olderNodes;
     this.#renewalMs = timeoutMs / renewalsMax;
     this.#heartbeats = isolatesRequests
-      ? new Heartbeats(clock, (turn) => this.#finish(turn))
+      ? new Heartbeats(clock, (ticket) => this.#finish(ticket))
       : undefined;
     this.#waiting = new WaitingCalls(clock, lateError);
     this.lines = new KeyLines(
@@ -56,41 +64,44 @@ export class CallOrder {
     );
   }
 
-  /** The caller gives the turn its places in `lines`, and must `end` it. */
-  begin(): Turn {
-    const turn = new Turn();
-    this.#heartbeats?.start(turn);
-    return turn;
+  /** The caller gives the ticket its places in `lines`, and must `end` it. */
+  begin(): Ticket {
+    const ticket = new Ticket();
+    this.#heartbeats?.start(ticket);
+    return ticket;
   }
 
-  /** Calls `start` once the turn has come; synchronously if it has. */
-  run<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
-    this.#sendFences();
-    if (turn.pendingCount > 0) turn.deadline = deadline;
-    return this.#mayStart(turn) ? start() : this.#wait(turn, deadline, start);
+  /** Calls `start` once the ticket is due; synchronously if it is. */
+  run<T>(ticket: Ticket, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    this.#sendBarriers();
+    if (ticket.pendingCount > 0) ticket.deadline = deadline;
+    return this.#mayStart(ticket) ? start() : this.#wait(ticket, deadline, start);
   }
 
-  /** For a commit that has started. The result leaves out predecessors that are over: the cluster may have forgotten them. */
-  predecessorsOf({ named }: Turn): (() => readonly Predecessor[]) | undefined {
+  /**
+   * For a commit that has started. The result leaves out predecessors that are over: the cluster may have dropped their
+   * results by the time of a retry, and would then refuse the commit as out of order.
+   */
+  predecessorsOf({ named }: Ticket): (() => readonly Predecessor[]) | undefined {
     return named && (() => named.filter(isPending).flatMap(({ name }) => name ?? []));
   }
 
-  onSent(turn: Turn, name: Predecessor): void {
-    if (!turn.mayLead) return;
-    turn.name = name;
-    this.setInFlight(turn, true);
+  onSent(ticket: Ticket, name: Predecessor): void {
+    if (!ticket.mayLead) return;
+    ticket.name = name;
+    this.setInFlight(ticket, true);
   }
 
   /** Also starts the call if it has become free to start. */
-  setInFlight(turn: Turn, isInFlight: boolean): void {
-    turn.isInFlight = isInFlight;
-    this.#update(turn);
+  setInFlight(ticket: Ticket, isInFlight: boolean): void {
+    ticket.isInFlight = isInFlight;
+    this.#update(ticket);
   }
 
   /** From now on, the call's commits wait until the earlier calls are over, and no later commit names them. */
-  withdraw(turn: Turn): void {
-    turn.mayFollow = turn.mayLead = false;
-    this.setInFlight(turn, false);
+  withdraw(ticket: Ticket): void {
+    ticket.mayFollow = ticket.mayLead = false;
+    this.setInFlight(ticket, false);
   }
 
   /** Returns true if the cluster has refused a commit that named predecessors, and the commit should wait for them. */
@@ -102,24 +113,24 @@ export class CallOrder {
     return isEarly || lacksPredecessors(error);
   }
 
-  repeat<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
-    if (turn.hasEnded || turn.fences) return Promise.reject(lateError(deadline));
-    this.setInFlight(turn, false);
-    return this.#wait(turn, deadline, start);
+  repeat<T>(ticket: Ticket, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    if (ticket.hasEnded || ticket.barriers) return Promise.reject(lateError(deadline));
+    this.setInFlight(ticket, false);
+    return this.#wait(ticket, deadline, start);
   }
 
-  /** Returns true if a call waits for this turn, directly or not. */
-  isAwaited(turn: Turn): boolean {
+  /** Returns true if a call waits for this ticket, directly or not. */
+  isAwaited(ticket: Ticket): boolean {
     let isFound = false;
-    turn.walk(({ deadline }) => !(isFound ||= !!deadline && this.#waiting.calls.has(deadline)));
+    ticket.walk(({ deadline }) => !(isFound ||= !!deadline && this.#waiting.calls.has(deadline)));
     return isFound;
   }
 
-  /** Gives the calls that follow this turn, directly or not, their default timeout anew. */
-  onProgress(turn: Turn): void {
-    if (turn.later === undefined) return;
+  /** Gives the calls that follow this ticket, directly or not, their default timeout anew. */
+  onProgress(ticket: Ticket): void {
+    if (ticket.later === undefined) return;
     const now = this.#clock.monotonic();
-    turn.walk((later) => {
+    ticket.walk((later) => {
       if (now < (later.progressAt ?? -Infinity) + this.#renewalMs) return false;
       later.progressAt = now;
       later.deadline?.onProgress(now);
@@ -127,43 +138,43 @@ export class CallOrder {
     });
   }
 
-  onSuccess(turn: Turn): void {
+  onSuccess(ticket: Ticket): void {
     this.#depthMax += 2;
-    if (!turn.hasFailed) this.onProgress(turn);
-    this.end(turn);
+    if (!ticket.hasFailed) this.onProgress(ticket);
+    this.end(ticket);
   }
 
-  /** A write of unknown outcome may still arrive, and overwrite its successor. So its turn lasts until it is fenced. */
-  end(turn: Turn): void {
-    this.#heartbeats?.stop(turn);
-    if (turn.deadline) this.#waiting.fail(turn.deadline);
-    if (!turn.fences) return this.#finish(turn);
-    this.#doubts.set(turn, -Infinity);
-    this.#fencedAt = -Infinity;
-    this.withdraw(turn);
-    const [oldest = turn] = this.#doubts.keys();
+  /** A write of unknown outcome may still arrive, and overwrite its successor. So its ticket lasts until its barrier has passed. */
+  end(ticket: Ticket): void {
+    this.#heartbeats?.stop(ticket);
+    if (ticket.deadline) this.#waiting.fail(ticket.deadline);
+    if (!ticket.barriers) return this.#finish(ticket);
+    this.#doubts.set(ticket, -Infinity);
+    this.#barriersSentAt = -Infinity;
+    this.withdraw(ticket);
+    const [oldest = ticket] = this.#doubts.keys();
     if (this.#doubts.size > doubtsMax) this.#finish(oldest);
   }
 
   /** Also notes which commits the call must name. */
-  #mayStart(turn: Turn): boolean {
-    turn.named = undefined;
-    turn.depth = 0;
-    if (turn.pendingCount === 0) return true;
-    if (!turn.mayFollow) return false;
-    if (this.#olderNodes.lacks('predecessors')) return turn.isLoose;
-    turn.named = turn.unsentCount === 0 ? turn.findSent(predecessorsMax) : undefined;
-    for (const { depth } of turn.named ?? []) turn.depth = Math.max(turn.depth, depth + 1);
-    return turn.named !== undefined && turn.depth <= this.#depthMax;
+  #mayStart(ticket: Ticket): boolean {
+    ticket.named = undefined;
+    ticket.depth = 0;
+    if (ticket.pendingCount === 0) return true;
+    if (!ticket.mayFollow) return false;
+    if (this.#olderNodes.lacks('predecessors')) return ticket.isLoose;
+    ticket.named = ticket.unsentCount === 0 ? ticket.findSent(predecessorsMax) : undefined;
+    for (const { depth } of ticket.named ?? []) ticket.depth = Math.max(ticket.depth, depth + 1);
+    return ticket.named !== undefined && ticket.depth <= this.#depthMax;
   }
 
-  #wait<T>(turn: Turn, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+  #wait<T>(ticket: Ticket, deadline: Deadline, start: () => Promise<T>): Promise<T> {
     const beganAt = this.#clock.monotonic();
     const place = (this.#waitCount += 1);
     return this.#waiting.wait(deadline, start, () => {
       this.#heartbeats?.endAbandoned();
-      this.#sendFences();
-      this.#startIfDue(turn);
+      this.#sendBarriers();
+      this.#startIfDue(ticket);
       const slackMs = (this.#clock.monotonic() - beganAt) / 8;
       if (!this.#heartbeats) return checkMs + slackMs;
       // Each call's pause delays its whole line, so the first calls look often.
@@ -172,59 +183,65 @@ export class CallOrder {
     });
   }
 
-  #startIfDue(turn: Turn): void {
-    const { deadline } = turn;
-    if (deadline && this.#waiting.calls.has(deadline) && this.#mayStart(turn))
+  #startIfDue(ticket: Ticket): void {
+    const { deadline } = ticket;
+    if (deadline && this.#waiting.calls.has(deadline) && this.#mayStart(ticket))
       this.#waiting.start(deadline);
   }
 
-  #finish(turn: Turn): void {
-    if (turn.fences) this.#doubts.delete(turn);
-    turn.hasEnded = true;
+  #finish(ticket: Ticket): void {
+    if (ticket.barriers) this.#doubts.delete(ticket);
+    ticket.hasEnded = true;
     // Most calls meet no other call.
-    if (!turn.earlier && !turn.later) turn.state = 'over';
-    if (turn.state === 'over') return this.lines.onOver(turn);
-    this.#update(turn);
+    if (!ticket.earlier && !ticket.later) ticket.state = 'over';
+    if (ticket.state === 'over') return this.lines.onOver(ticket);
+    this.#update(ticket);
   }
 
-  /** Starting a commit frees the next, so the outermost call works off all that become ready. */
-  #update(changed: Turn): void {
+  /** Starting a commit frees the next, so recursion would overflow the stack on a long line. The outermost call starts them all. */
+  #update(changed: Ticket): void {
     const isOutermost = this.#ready.length === 0;
-    for (const turn of changed.update()) {
-      if (turn.state === 'over') this.lines.onOver(turn);
-      else if (turn.deadline && !this.#heartbeats) this.#ready.push(turn);
+    for (const ticket of changed.update()) {
+      if (ticket.state === 'over') this.lines.onOver(ticket);
+      else if (ticket.deadline && !this.#heartbeats) this.#ready.push(ticket);
     }
     if (!isOutermost) return;
-    for (const turn of this.#ready) this.#startIfDue(turn);
+    for (const ticket of this.#ready) this.#startIfDue(ticket);
     this.#ready.length = 0;
   }
 
   /**
-   * A fence costs a commit, so it is sent only once a call follows. A successor that has named the write takes the fence for
-   * that write, so the fence also waits until the write's own predecessors are over.
+   * A barrier costs a commit, so it is sent only once a call follows. It also waits until the write's own predecessors are
+   * over. Otherwise, in a chain A, B, C, the barrier would store a result under B's name while A is still on its way. The
+   * cluster would then execute C, which names only B, and A would overwrite C.
    */
-  #sendFences(): void {
+  #sendBarriers(): void {
     if (this.#doubts.size === 0) return;
     const now = this.#clock.monotonic();
-    if (now < this.#fencedAt + checkMs) return;
-    this.#fencedAt = now;
-    for (const [turn, dueAt] of this.#doubts) {
-      if (now < dueAt || turn.pendingCount > 0 || turn.later === undefined) continue;
-      this.#doubts.set(turn, this.#heartbeats ? now + 2 * silenceMs : Infinity);
-      const fenced = (turn.fences ?? []).map((fence) => fence().then(() => true, isAnswer));
-      void Promise.all(fenced).then((all) =>
-        all.every(Boolean) || turn.hasEnded ? this.#finish(turn) : void this.#doubts.set(turn, now),
+    if (now < this.#barriersSentAt + checkMs) return;
+    this.#barriersSentAt = now;
+    for (const [ticket, dueAt] of this.#doubts) {
+      if (now < dueAt || ticket.pendingCount > 0 || ticket.later === undefined) continue;
+      this.#doubts.set(ticket, this.#heartbeats ? now + 2 * silenceMs : Infinity);
+      const passed = (ticket.barriers ?? []).map((barrier) => barrier().then(() => true, isAnswer));
+      void Promise.all(passed).then((all) =>
+        all.every(Boolean) || ticket.hasEnded
+          ? this.#finish(ticket)
+          : void this.#doubts.set(ticket, now),
       );
     }
   }
 }
 
-/** A commit that has failed may be over before its own predecessors, for which its name then still stands. */
-function isPending({ state, pendingCount }: Turn): boolean {
+/**
+ * A commit that has failed may be over before its own predecessors. Its successor names only this commit, and would overtake
+ * those predecessors if the name were left out.
+ */
+function isPending({ state, pendingCount }: Ticket): boolean {
   return state !== 'over' || pendingCount > 0;
 }
 
-/** Any response of the cluster will do: the usual response refuses the fence, because the write came first. */
+/** Any response of the cluster will do: the usual response refuses the barrier, because the write came first. */
 function isAnswer(error: unknown): boolean {
   if (!(error instanceof KvorumCallError) || /^(?:SESSION|IDEMPOTENCY)_/.test(error.code))
     return true;

@@ -1,15 +1,15 @@
 /** Lets an operation of several requests keep one place in the order of calls. Adapters are bundled apart, hence `Symbol.for`. */
 import type { KvCallOptions, KvKey } from '../types.ts';
-import type { Turn } from './turn.ts';
+import type { Ticket } from './turn.ts';
 
-/** Marks the options of a call that has its place already. `null` is for a call that needs none. */
-export const inTurn = Symbol.for('kvorum.inTurn');
-export type Placed = { readonly [inTurn]?: Turn | null };
-export const unordered: KvCallOptions & Placed = { [inTurn]: null };
+/** Marks the options of a call that has its place already. `null` is for a call that needs none. The symbol's name is released. */
+export const heldTicket = Symbol.for('kvorum.inTurn');
+export type Placed = { readonly [heldTicket]?: Ticket | null };
+export const unordered: KvCallOptions & Placed = { [heldTicket]: null };
 
 /** Deno's methods accept any value as their options. */
 export function isPlaced(options: KvCallOptions & Placed): boolean {
-  return options[inTurn] !== undefined;
+  return options[heldTicket] !== undefined;
 }
 
 /** Names a method of `Kv`. A client before 0.5.0 lacks it. */

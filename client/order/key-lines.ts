@@ -17,7 +17,7 @@ import {
 } from './key-use.ts';
 import type { KeyUse, Target } from './key-use.ts';
 import { SpanIndex } from './span-index.ts';
-import { Turn } from './turn.ts';
+import { Ticket } from './turn.ts';
 
 /**
  * If reads and writes of a key alternate, each waits for a round trip, and a busy key would fall ever further behind. So
@@ -29,20 +29,23 @@ const busyMs = 1000;
 const busyKeysMax = 1000;
 const allKeys: Span = { start: new Uint8Array(), end: /* @__PURE__ */ Uint8Array.of(0xff, 0xff) };
 
-/** A stream may take any time, and may itself read the key. So only writes wait for a blob's `stream`. */
+/** Only writes wait for a blob's `stream`. The stream may itself read the key, and would then wait for its own end. */
 export type Holder = 'write' | 'upload' | 'stream';
 
 type Line = {
   /** The last call, its use, and how many range deletions came before it. */
-  call: Turn;
+  call: Ticket;
   use: KeyUse;
   deletionCount: number;
-  /** These stand for the calls up to the last call, and up to the last write. So a call that gives up lets none overtake. */
-  last: Turn;
-  lastWrite: Turn | undefined;
+  /**
+   * These stand for all calls up to the last call, and up to the last write. If a call followed only the call before it, and
+   * that call timed out while it waited, the later call would start and overtake the calls that still run.
+   */
+  last: Ticket;
+  lastWrite: Ticket | undefined;
   /** What the last call follows, and the calls that run beside it. */
-  after: Turn | undefined;
-  /** False for the first of several commits with equal checks, which goes first. */
+  after: Ticket | undefined;
+  /** False for the first of several commits with equal checks. Only one can succeed, and a later one must not win that race. */
   isOpen: boolean;
   isStreaming: boolean;
   backlogs: number;
@@ -71,63 +74,63 @@ export class KeyLines {
     return this.#lines.size;
   }
 
-  addRead(turn: Turn, key: Uint8Array): void {
-    this.#add(turn, { kind: 'set', key }, reading, 'get');
+  addRead(ticket: Ticket, key: Uint8Array): void {
+    this.#add(ticket, { kind: 'set', key }, reading, 'get');
   }
 
   /** Later writes do not wait for a range, whose read may take long. Without a span, this is a view: it reads no blobs. */
-  addRangeRead(turn: Turn, span?: Span): void {
+  addRangeRead(ticket: Ticket, span?: Span): void {
     const { write, upload } = this.#spans;
     for (const index of [write, this.#deletions, ...(span ? [upload] : [])])
-      follow(turn, index, span ?? allKeys);
+      follow(ticket, index, span ?? allKeys);
   }
 
-  addCommit(turn: Turn, write: AtomicWrite, readCount: number): void {
+  addCommit(ticket: Ticket, write: AtomicWrite, readCount: number): void {
     // Range deletions need no order among themselves.
     const ranges = write.mutations.filter(({ kind }) => kind === 'deleteRange');
     for (const range of ranges)
-      for (const index of Object.values(this.#spans)) follow(turn, index, spanOfChange(range));
-    for (const [target, use] of usesOf(write, readCount)) this.#add(turn, target, use, 'write');
-    for (const range of ranges) this.#deletions.add(range, turn);
+      for (const index of Object.values(this.#spans)) follow(ticket, index, spanOfChange(range));
+    for (const [target, use] of usesOf(write, readCount)) this.#add(ticket, target, use, 'write');
+    for (const range of ranges) this.#deletions.add(range, ticket);
     this.#deletionCount += ranges.length;
   }
 
-  addWrite(turn: Turn, key: Uint8Array, holder: Holder): void {
-    this.#add(turn, { kind: 'set', key }, exclusive, holder);
+  addWrite(ticket: Ticket, key: Uint8Array, holder: Holder): void {
+    this.#add(ticket, { kind: 'set', key }, exclusive, holder);
   }
 
   /** Returns the last call on the key, or a range deletion that may have come later. */
-  lastOn(key: Uint8Array): Turn | undefined {
+  lastOn(key: Uint8Array): Ticket | undefined {
     const line = this.#lines.get(fingerprintOf(key));
     if (this.#deletions.isEmpty || line?.deletionCount === this.#deletionCount) return line?.call;
     return this.#deletions.find(spanOfChange({ kind: 'set', key }))[0] ?? line?.call;
   }
 
-  onOver(turn: Turn): void {
-    for (const fingerprint of turn.fingerprints ?? [])
-      if (this.#lines.get(fingerprint)?.last === turn) this.#lines.delete(fingerprint);
+  onOver(ticket: Ticket): void {
+    for (const fingerprint of ticket.fingerprints ?? [])
+      if (this.#lines.get(fingerprint)?.last === ticket) this.#lines.delete(fingerprint);
   }
 
-  #add(turn: Turn, target: Target, use: KeyUse, by: Holder | 'get'): void {
-    if (!this.#deletions.isEmpty) follow(turn, this.#deletions, spanOfChange(target));
+  #add(ticket: Ticket, target: Target, use: KeyUse, by: Holder | 'get'): void {
+    if (!this.#deletions.isEmpty) follow(ticket, this.#deletions, spanOfChange(target));
     const fingerprint = fingerprintOfTarget(target);
     const line = this.#lines.get(fingerprint);
     if (by === 'get' && line && (line.isStreaming || this.#staysBusy(line, fingerprint)))
-      return turn.follow(line.lastWrite);
+      return ticket.follow(line.lastWrite);
     const isSeen = isWrite(use) && by !== 'stream';
-    this.#spans[isSeen ? (by === 'upload' ? by : 'write') : 'read'].add(target, turn);
-    if (line?.call === turn) return;
+    this.#spans[isSeen ? (by === 'upload' ? by : 'write') : 'read'].add(target, ticket);
+    if (line?.call === ticket) return;
     const isAlike = line && (line.use === use ? use === reading : needNoOrder(line.use, use));
     // A commit that has a predecessor anyway joins the chain, so that the next commit needs to name only one.
     const isChained = isSeen && line?.after && line.after.state !== 'over' && this.#keepsOrder();
     const isBeside = isAlike && line.isOpen && !isChained;
     const after = isBeside ? line.after : line?.last;
-    turn.follow(after, target.kind === 'setVersionstampedKey');
-    const last = line ? Turn.join([line.last, turn], isBeside ? undefined : turn) : turn;
+    ticket.follow(after, target.kind === 'setVersionstampedKey');
+    const last = line ? Ticket.join([line.last, ticket], isBeside ? undefined : ticket) : ticket;
     if (last.fingerprints?.push(fingerprint) === undefined) last.fingerprints = [fingerprint];
     const isBacklog = isSeen && line && !isWrite(line.use) && line.call.pendingCount > 0;
     this.#lines.set(fingerprint, {
-      call: turn,
+      call: ticket,
       use,
       deletionCount: this.#deletionCount,
       last,
@@ -165,6 +168,6 @@ export class KeyLines {
   }
 }
 
-function follow(turn: Turn, index: SpanIndex, span: Span): void {
-  if (!index.isEmpty) for (const earlier of index.find(span)) turn.follow(earlier);
+function follow(ticket: Ticket, index: SpanIndex, span: Span): void {
+  if (!index.isEmpty) for (const earlier of index.find(span)) ticket.follow(earlier);
 }

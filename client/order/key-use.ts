@@ -27,7 +27,7 @@ export function fingerprintOfTarget({ kind, key }: Target): number {
 
 /**
  * Returns the uses of a commit, without its range deletions. The first `readCount` checks are a transaction's reads. It has
- * read those keys in their turns, and fails if they change, so they need no place.
+ * read those keys in order, and fails if they change, so they need no place.
  */
 export function usesOf(
   { checks, mutations, enqueues = [] }: AtomicWrite,

@@ -5,7 +5,7 @@
  */
 import { compareBytes } from '../../base/byte-arrays.ts';
 import { spanOfChange, type Change, type Span } from '../internal/spans.ts';
-import { Turn } from './turn.ts';
+import { Ticket } from './turn.ts';
 
 /** Calls that are over leave the notes once there are this many more than pending calls. */
 const endedMax = 256;
@@ -17,12 +17,12 @@ type Tree = Span & {
   readonly size: number;
   /** Empty in a leaf. */
   readonly halves: readonly Tree[];
-  turn: Turn | undefined;
+  ticket: Ticket | undefined;
   isOver?: boolean;
 };
 
 export class SpanIndex {
-  #noted: { readonly change: Change; readonly turn: Turn }[] = [];
+  #noted: { readonly change: Change; readonly ticket: Ticket }[] = [];
   #notedMax = endedMax;
   /** The largest first. */
   #trees: Tree[] = [];
@@ -31,31 +31,31 @@ export class SpanIndex {
     return this.#noted.length + this.#trees.length === 0;
   }
 
-  add(change: Change, turn: Turn): void {
-    if (this.#noted.push({ change, turn }) >= this.#notedMax) this.#prune();
+  add(change: Change, ticket: Ticket): void {
+    if (this.#noted.push({ change, ticket }) >= this.#notedMax) this.#prune();
   }
 
-  /** Returns turns that stand for all pending calls in the span. */
-  find(span: Span): Turn[] {
+  /** Returns tickets that stand for all pending calls in the span. */
+  find(span: Span): Ticket[] {
     this.#prune();
-    let leaves = this.#noted.splice(0).map(({ change, turn }): Tree => {
+    let leaves = this.#noted.splice(0).map(({ change, ticket }): Tree => {
       const { start, end } = spanOfChange(change);
-      return { start, end, lastStart: start, firstEnd: end, size: 1, halves: [], turn };
+      return { start, end, lastStart: start, firstEnd: end, size: 1, halves: [], ticket };
     });
     while ((this.#trees.at(-1)?.size ?? Infinity) <= leaves.length)
       leaves = this.#trees.splice(-1).flatMap(leavesOf).concat(leaves);
     this.#trees.push(...build(leaves.toSorted((a, b) => compareBytes(a.start, b.start))));
-    const search = (tree: Tree): Turn[] => {
+    const search = (tree: Tree): Ticket[] => {
       if (!isBelow(tree.start, span.end) || !isBelow(span.start, tree.end) || isOver(tree))
         return [];
       const isInside = isBelow(tree.lastStart, span.end) && isBelow(span.start, tree.firstEnd);
-      return isInside ? [turnOf(tree)] : tree.halves.flatMap(search);
+      return isInside ? [ticketOf(tree)] : tree.halves.flatMap(search);
     };
     return this.#trees.flatMap(search);
   }
 
   #prune(): void {
-    this.#noted = this.#noted.filter(({ turn }) => turn.state !== 'over');
+    this.#noted = this.#noted.filter(({ ticket }) => ticket.state !== 'over');
     this.#notedMax = endedMax + 2 * this.#noted.length;
     this.#trees = this.#trees.filter((tree) => !isOver(tree));
   }
@@ -69,7 +69,15 @@ function build(leaves: readonly Tree[]): readonly Tree[] {
   const join = (a: Tree, b: Tree): Tree => {
     const end = isBelow(a.end, b.end) ? b.end : a.end;
     const firstEnd = isBelow(a.firstEnd, b.firstEnd) ? a.firstEnd : b.firstEnd;
-    return { start: a.start, end, lastStart: b.lastStart, firstEnd, size, halves, turn: undefined };
+    return {
+      start: a.start,
+      end,
+      lastStart: b.lastStart,
+      firstEnd,
+      size,
+      halves,
+      ticket: undefined,
+    };
   };
   return [halves.reduce(join)];
 }
@@ -79,12 +87,12 @@ function leavesOf(tree: Tree): Tree[] {
   return tree.size === 1 ? [tree] : tree.halves.flatMap(leavesOf);
 }
 
-function turnOf(tree: Tree): Turn {
-  return (tree.turn ??= Turn.join(tree.halves.map(turnOf)));
+function ticketOf(tree: Tree): Ticket {
+  return (tree.ticket ??= Ticket.join(tree.halves.map(ticketOf)));
 }
 
 function isOver(tree: Tree): boolean {
-  return (tree.isOver ||= tree.turn ? tree.turn.state === 'over' : tree.halves.every(isOver));
+  return (tree.isOver ||= tree.ticket ? tree.ticket.state === 'over' : tree.halves.every(isOver));
 }
 
 function isBelow(a: Uint8Array, b: Uint8Array): boolean {

@@ -1,27 +1,30 @@
 import type { Predecessor } from '../../api/model/index.ts';
 import type { Deadline } from '../internal/deadline.ts';
 
-/** Makes sure that a write of unknown outcome cannot take effect any more. Rejects if it could not. */
-export type Fence = () => Promise<unknown>;
+/**
+ * Sends an empty commit under the name of a write of unknown outcome. That write could otherwise arrive late, and overwrite
+ * a later write. Rejects if the barrier gets no response, or if the write came first.
+ */
+export type Barrier = () => Promise<unknown>;
 
 /**
- * One call among the earlier calls that it follows; or a join, which stands for several turns. A turn follows only older
- * turns, so there is no cycle. No walk is recursive, because a line may be very long.
+ * One call among the earlier calls that it follows; or a join, which stands for several tickets. A ticket follows only older
+ * tickets, so there is no cycle. No walk is recursive, because a line may be very long.
  */
-export class Turn {
-  /** `sent`: a later commit can name the commit of this turn, or the commits of this join. */
+export class Ticket {
+  /** `sent`: a later commit can name the commit of this ticket, or the commits of this join. */
   state: 'unsent' | 'sent' | 'over' = 'unsent';
-  /** How many of the earlier turns are not over, and how many of these are not sent. */
+  /** How many of the earlier tickets are not over, and how many of these are not sent. */
   pendingCount = 0;
   unsentCount = 0;
-  earlier: Turn[] | undefined;
-  later: Turn[] | undefined;
-  /** The lines that end with this turn, unless a later turn has joined them. */
+  earlier: Ticket[] | undefined;
+  later: Ticket[] | undefined;
+  /** The lines that end with this ticket, unless a later ticket has joined them. */
   fingerprints: number[] | undefined;
 
   isJoin = false;
   /** Of a join: a part that follows the other parts, and so has named them if it is sent. */
-  lead: Turn | undefined;
+  lead: Ticket | undefined;
 
   hasEnded = false;
   /** A request of the call has failed, so its end is no progress. */
@@ -35,16 +38,16 @@ export class Turn {
   isInFlight = false;
   name: Predecessor | undefined;
   /** The commits that this commit names, and the length of the longest chain of such names. */
-  named: readonly Turn[] | undefined;
+  named: readonly Ticket[] | undefined;
   depth = 0;
   /** Set once the call has had to follow another. */
   deadline: Deadline | undefined;
   progressAt: number | undefined;
   /** For the writes of the call whose outcome is unknown. */
-  fences: readonly Fence[] | undefined;
+  barriers: readonly Barrier[] | undefined;
 
-  static join(parts: readonly Turn[], lead?: Turn): Turn {
-    const join = new Turn();
+  static join(parts: readonly Ticket[], lead?: Ticket): Ticket {
+    const join = new Ticket();
     join.isJoin = true;
     join.lead = lead;
     for (const part of parts) join.follow(part);
@@ -52,7 +55,7 @@ export class Turn {
     return join;
   }
 
-  follow(earlier: Turn | undefined, isLoose = false): void {
+  follow(earlier: Ticket | undefined, isLoose = false): void {
     if (!earlier || earlier === this || earlier.state === 'over') return;
     this.isLoose &&= isLoose;
     if (earlier.later?.at(-1) === this) return;
@@ -62,46 +65,47 @@ export class Turn {
     if (earlier.state === 'unsent') this.unsentCount += 1;
   }
 
-  /** Call this after changing `hasEnded` or `isInFlight`. Returns this turn, and the later turns that the change concerns. */
-  update(): readonly Turn[] {
-    const turns: Turn[] = [this];
-    for (const turn of turns) {
+  /** Call this after changing `hasEnded` or `isInFlight`. Returns this ticket, and the later tickets that the change concerns. */
+  update(): readonly Ticket[] {
+    const tickets: Ticket[] = [this];
+    for (const ticket of tickets) {
       // If a predecessor must be sent again, the cluster will refuse this commit too. No other commit should name it.
-      if (turn.unsentCount > 0) turn.isInFlight = false;
-      const [before, state] = [turn.state, turn.#dueState()];
+      if (ticket.unsentCount > 0) ticket.isInFlight = false;
+      const [before, state] = [ticket.state, ticket.#dueState()];
       if (state === before) continue;
-      turn.state = state;
-      for (const later of turn.later ?? []) {
+      ticket.state = state;
+      for (const later of ticket.later ?? []) {
         if (state === 'over') later.pendingCount -= 1;
         later.unsentCount += Number(state === 'unsent') - Number(before === 'unsent');
-        turns.push(later);
+        tickets.push(later);
       }
-      if (state === 'over') turn.earlier = turn.later = turn.named = turn.lead = undefined;
+      if (state === 'over') ticket.earlier = ticket.later = ticket.named = ticket.lead = undefined;
     }
-    return turns;
+    return tickets;
   }
 
-  /** Returns the commits in flight that this turn follows, or undefined if it takes more than `stepsMax` to find them. */
-  findSent(stepsMax: number): Turn[] | undefined {
-    const found = new Set<Turn>();
-    const visit = (turn: Turn): void => {
-      if (turn.state === 'sent') found.add(turn.lead?.state === 'sent' ? turn.lead : turn);
+  /** Returns the commits in flight that this ticket follows, or undefined if it takes more than `stepsMax` to find them. */
+  findSent(stepsMax: number): Ticket[] | undefined {
+    const found = new Set<Ticket>();
+    const visit = (ticket: Ticket): void => {
+      if (ticket.state === 'sent') found.add(ticket.lead?.state === 'sent' ? ticket.lead : ticket);
     };
     this.earlier?.forEach(visit);
-    for (const turn of found) {
+    for (const ticket of found) {
       if (found.size > stepsMax) return undefined;
-      if (turn.isJoin) turn.earlier?.forEach(visit);
+      if (ticket.isJoin) ticket.earlier?.forEach(visit);
     }
     return [...found].filter(({ isJoin }) => !isJoin);
   }
 
-  /** Visits the later turns. The walk goes on past a turn only if `visit` returns true. */
-  walk(visit: (turn: Turn) => boolean): void {
-    const turns = new Set(this.later);
-    for (const turn of turns) if (visit(turn)) turn.later?.forEach((later) => turns.add(later));
+  /** Visits the later tickets. The walk goes on past a ticket only if `visit` returns true. */
+  walk(visit: (ticket: Ticket) => boolean): void {
+    const tickets = new Set(this.later);
+    for (const ticket of tickets)
+      if (visit(ticket)) ticket.later?.forEach((later) => tickets.add(later));
   }
 
-  #dueState(): Turn['state'] {
+  #dueState(): Ticket['state'] {
     if (this.isJoin ? this.pendingCount === 0 : this.hasEnded) return 'over';
     return (this.isJoin ? this.unsentCount === 0 : this.isInFlight) ? 'sent' : 'unsent';
   }

@@ -2,7 +2,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 
 /** A transaction that is first in line, and begins no attempt for this long, lets the next one start. */
-const turnMsMax = 1000;
+const runMsMax = 1000;
 
 export type Place = {
   /** Resolves when the transaction is first in line. Undefined if it is first from the start. */
@@ -44,7 +44,7 @@ export class Rivals {
     const begin = (): void => {
       line.waiting.delete(begin);
       line.runningCount += 1;
-      timer = this.#clock.after(turnMsMax, leave);
+      timer = this.#clock.after(runMsMax, leave);
       onFirst?.();
     };
     const leave = (hasOnlyRead = false): void => {
@@ -68,7 +68,7 @@ export class Rivals {
       renew: () => {
         if (!timer || place.hasLeft) return;
         timer.cancel();
-        timer = this.#clock.after(turnMsMax, leave);
+        timer = this.#clock.after(runMsMax, leave);
       },
       leave,
     };

@@ -14,8 +14,9 @@ export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey):
   const commit: Sender['commit'] = (write, deadline, send) => {
     const key = newKey();
     // Once another commit has the key, this one is refused.
-    const fence = (): Promise<unknown> => client.atomicOnce({ checks: [], mutations: [] }, key, {});
-    return send({ idempotencyKey: key }, fence, () =>
+    const barrier = (): Promise<unknown> =>
+      client.atomicOnce({ checks: [], mutations: [] }, key, {});
+    return send({ idempotencyKey: key }, barrier, () =>
       client.atomicOnce(write, key, deadline.limits),
     );
   };

@@ -18,18 +18,21 @@ export type StreamRouteDeps = {
 };
 
 /** The route of a client that knows nothing about its nodes. */
-export function inTurn({ endpoints, onLeave }: StreamRouteDeps): Omit<StreamRoute, 'hasNearer'> {
+export function roundRobin({
+  endpoints,
+  onLeave,
+}: StreamRouteDeps): Omit<StreamRoute, 'hasNearer'> {
   const channels = endpoints();
   const count = channels.length;
-  let turn = 0;
+  let position = 0;
   const current = (): ClientChannel => {
-    const channel = channels[turn % count];
+    const channel = channels[position % count];
     invariant(channel !== undefined, 'a client needs at least one endpoint');
     return channel;
   };
   const moveOn = (): void => {
     onLeave(current());
-    turn += 1;
+    position += 1;
   };
   return { count, current, moveOn };
 }

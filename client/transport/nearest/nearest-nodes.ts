@@ -82,14 +82,14 @@ export class NearestNodes {
   #sweepAt = -Infinity;
   #calledAt: number;
   #probeCount = 0;
-  #turn: number;
+  #position: number;
   #isClosed = false;
 
   constructor(deps: NearestNodesDeps) {
     this.#deps = deps;
     for (const channel of deps.endpoints) this.#add(channel, true);
     // Random enough across clients, so that their first reads and watches are spread too.
-    this.#turn = Math.floor((deps.clock.monotonic() % 1) * 1000);
+    this.#position = Math.floor((deps.clock.monotonic() % 1) * 1000);
     this.#calledAt = deps.clock.monotonic();
   }
 
@@ -139,7 +139,7 @@ export class NearestNodes {
     }
     const sharing = this.#ranking[consistency];
     if (sharing.length === 0) return undefined;
-    const channel = sharing[this.#turn++ % sharing.length];
+    const channel = sharing[this.#position++ % sharing.length];
     if (channel?.isConnected !== false) return channel;
     this.avoid(channel);
     return this.pick(consistency);

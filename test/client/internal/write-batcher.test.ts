@@ -150,8 +150,8 @@ test('after a denial, each key gets one request, and only the denied writes fail
   expect(commits).toHaveLength(4);
 });
 
-test('each part of a denied batch whose outcome is unknown gets its fence', async () => {
-  const { kv, commits, fence, flush } = openFake();
+test('each part of a denied batch whose outcome is unknown gets its barrier', async () => {
+  const { kv, commits, barrier, flush } = openFake();
   void [1, 2].map((key) => caught(kv.set([key], 0)));
   await flush();
   commits[0].fail(refusal('PERMISSION_DENIED'));
@@ -159,5 +159,5 @@ test('each part of a denied batch whose outcome is unknown gets its fence', asyn
   for (const part of commits.slice(1)) part.fail(deadlineError('', true));
   await flush();
   void kv.get([1]);
-  expect(fence).toHaveBeenCalledTimes(2);
+  expect(barrier).toHaveBeenCalledTimes(2);
 });

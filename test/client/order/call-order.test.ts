@@ -194,8 +194,8 @@ test('closing fails the calls that wait, as not sent', async () => {
 
 test('a line of any length ends at once', () => {
   const { calls } = openFake();
-  const turns = times(100_000, () => calls.placeWrites([Uint8Array.of(1)], 'write'));
-  for (const turn of turns.toReversed()) calls.order.end(turn);
+  const tickets = times(100_000, () => calls.placeWrites([Uint8Array.of(1)], 'write'));
+  for (const ticket of tickets.toReversed()) calls.order.end(ticket);
   expect(calls.order.lines.size).toBe(0);
 });
 
@@ -236,38 +236,38 @@ async function lose() {
 }
 
 describe('after an unknown outcome', () => {
-  test('the next call on the key waits for a fence, and others do not', async () => {
-    const { kv, clock, commits, fence } = await lose();
+  test('the next call on the key waits for a barrier, and others do not', async () => {
+    const { kv, clock, commits, barrier } = await lose();
     void put(kv, b);
-    expect([commits.length, fence.mock.calls.length]).toEqual([2, 0]);
-    fence.mockRejectedValueOnce(notApplied('UNREACHABLE', 'offline'));
+    expect([commits.length, barrier.mock.calls.length]).toEqual([2, 0]);
+    barrier.mockRejectedValueOnce(notApplied('UNREACHABLE', 'offline'));
     void put(kv, a, 1);
     await clock.advance(50);
     expect(commits).toHaveLength(2);
     await clock.advance(200);
-    expect([commits.length, fence.mock.calls.length]).toEqual([3, 2]);
+    expect([commits.length, barrier.mock.calls.length]).toEqual([3, 2]);
   });
 
-  test('of a transaction, a read of its key waits for the fence', async () => {
-    const { kv, commits, gets, fence, flush } = openFake();
+  test('of a transaction, a read of its key waits for the barrier', async () => {
+    const { kv, commits, gets, barrier, flush } = openFake();
     const lost = caught(kv.transaction(async (tx) => tx.set(a, (await tx.get(a)).value)));
     await flush();
     gets[0].respond();
     await flush();
     commits[0].fail(deadlineError('', true));
     await lost;
-    fence.mockReturnValue(new Promise(() => undefined));
+    barrier.mockReturnValue(new Promise(() => undefined));
     void kv.get(a);
     await flush();
-    expect([gets.length, fence.mock.calls.length > 0]).toEqual([1, true]);
+    expect([gets.length, barrier.mock.calls.length > 0]).toEqual([1, true]);
   });
 
-  test('the fence is sent however late the next call comes', async () => {
-    const { kv, clock, fence, flush } = await lose();
+  test('the barrier is sent however late the next call comes', async () => {
+    const { kv, clock, barrier, flush } = await lose();
     await clock.advance(3_600_000);
     void put(kv, a, 1);
     await flush();
-    expect(fence).toHaveBeenCalledTimes(1);
+    expect(barrier).toHaveBeenCalledTimes(1);
   });
 });
 

@@ -18,7 +18,7 @@ export function openFake({
   clock = new ManualClock(),
 } = {}) {
   const [commits, gets] = [[], []];
-  const fence = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const barrier = vi.fn<() => Promise<void>>(() => Promise.resolve());
   const client = {
     movedAt: -Infinity,
     close: () => undefined,
@@ -32,7 +32,7 @@ export function openFake({
     commit: (write, { limits }, send) =>
       send(
         { session: 1, seq: commits.length },
-        fence,
+        barrier,
         () =>
           new Promise((resolve, fail) => {
             const versionstamp = versionstampAt(asLogIndex(0x11 + commits.length));
@@ -62,7 +62,7 @@ export function openFake({
       for (const { respond } of [...round, ...reads]) respond();
     }
   };
-  return { kv: new Kv(calls), calls, clock, commits, gets, fence, flush, drain };
+  return { kv: new Kv(calls), calls, clock, commits, gets, barrier, flush, drain };
 }
 
 export const caught = (promise) => promise.catch((error) => error);

@@ -118,16 +118,16 @@ test('denied commits in a long line waste only a few others', async () => {
   expect(commits.length).toBeLessThan(4000);
 });
 
-test('a fence waits for the predecessors of its write', async () => {
-  const { kv, clock, commits, fence } = openFake();
+test('a barrier waits for the predecessors of its write', async () => {
+  const { kv, clock, commits, barrier } = openFake();
   void chain(kv, 3);
   commits[1].fail(deadlineError('', true));
   commits[2].fail(refusal('OUT_OF_ORDER'));
   await clock.advance(300);
-  expect(fence).not.toHaveBeenCalled();
+  expect(barrier).not.toHaveBeenCalled();
   commits[0].respond();
   await clock.advance(300);
-  expect([fence.mock.calls.length, commits[3].after]).toEqual([1, []]);
+  expect([barrier.mock.calls.length, commits[3].after]).toEqual([1, []]);
 });
 
 test('a commit that is refused as out of order, and then runs out of time, was not applied', async () => {

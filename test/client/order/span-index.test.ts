@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { touches } from '../../../client/internal/spans.ts';
 import { SpanIndex } from '../../../client/order/span-index.ts';
-import { Turn } from '../../../client/order/turn.ts';
+import { Ticket } from '../../../client/order/turn.ts';
 
 const key = fc
   .array(fc.constantFrom(0, 1, 2, 0x40), { maxLength: 3 })
@@ -13,7 +13,7 @@ const step = fc.oneof(
   fc.nat(),
 );
 
-const callsOf = (turn) => (turn.isJoin ? (turn.earlier ?? []).flatMap(callsOf) : [turn]);
+const callsOf = (ticket) => (ticket.isJoin ? (ticket.earlier ?? []).flatMap(callsOf) : [ticket]);
 const isPending = ({ state }) => state !== 'over';
 
 test('a search finds exactly the pending calls that touch its range', () => {
@@ -24,16 +24,16 @@ test('a search finds exactly the pending calls that touch its range', () => {
       const [all, expected] = [[], []];
       for (const each of steps) {
         if (typeof each === 'number') {
-          const turn = [...added.keys()][each % added.size];
-          if (turn) Object.assign(turn, { hasEnded: true }).update();
+          const ticket = [...added.keys()][each % added.size];
+          if (ticket) Object.assign(ticket, { hasEnded: true }).update();
         } else if ('kind' in each) {
-          const turn = Object.assign(new Turn(), { number: added.size });
-          added.set(turn, each);
-          index.add(each, turn);
+          const ticket = Object.assign(new Ticket(), { number: added.size });
+          added.set(ticket, each);
+          index.add(each, ticket);
         } else {
           const found = index.find(each).flatMap(callsOf).filter(isPending);
           const wanted = [...added.keys()].filter(
-            (turn) => isPending(turn) && touches(added.get(turn), each),
+            (ticket) => isPending(ticket) && touches(added.get(ticket), each),
           );
           all.push(found.map(({ number }) => number).toSorted((a, b) => a - b));
           expected.push(wanted.map(({ number }) => number));
@@ -45,10 +45,10 @@ test('a search finds exactly the pending calls that touch its range', () => {
   );
 });
 
-test('a search of many calls returns few turns', () => {
+test('a search of many calls returns few tickets', () => {
   const index = new SpanIndex();
   const counts = Array.from({ length: 5000 }, (_, n) => {
-    index.add({ kind: 'set', key: Uint8Array.of(1, n % 251, n % 241) }, new Turn());
+    index.add({ kind: 'set', key: Uint8Array.of(1, n % 251, n % 241) }, new Ticket());
     return index.find({ start: Uint8Array.of(1), end: Uint8Array.of(2) }).length;
   });
   expect(Math.max(...counts)).toBeLessThan(14);

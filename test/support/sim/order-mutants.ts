@@ -15,14 +15,14 @@ export const orderMutants: readonly SimMutant[] = [
     ...saving,
     rule: 'A-12: a read does not wait for the earlier writes of its key',
     file: 'client/order/key-lines',
-    find: `if (line?.call === turn)`,
-    replace: `if (line?.call === turn || !isSeen)`,
+    find: `if (line?.call === ticket)`,
+    replace: `if (line?.call === ticket || !isSeen)`,
   },
   {
     ...saving,
-    rule: 'A-12: a write of unknown outcome gets no fence',
+    rule: 'A-12: a write of unknown outcome gets no barrier',
     file: 'client/order/call-order',
-    find: `if (!turn.fences)`,
+    find: `if (!ticket.barriers)`,
     replace: `if (true)`,
   },
   {

@@ -29,7 +29,7 @@ export class SaveModel {
 
   /** `index` is that of the versionstamp, which a repeat shares. Returns false for a commit of another workload. */
   onCommitted(mutations: readonly Mutation[], index: number): boolean {
-    // An empty commit fences a write of unknown outcome.
+    // An empty commit is the barrier for a write of unknown outcome.
     let isOurs = mutations.length === 0;
     for (const mutation of mutations) {
       const number = mutation.kind === 'set' ? numberOfSave(mutation.value.bytes) : undefined;
