@@ -16,7 +16,7 @@ import type {
 } from './types.ts';
 import { KvorumCallError, notApplied } from './core/errors.ts';
 import type { BlobPieces } from './core/blob-upload.ts';
-import type { Ticket } from './order/turn.ts';
+import type { Ticket } from './order/ticket.ts';
 import type { BlobPart } from './core/blob-client.ts';
 
 type Uploaded = { readonly blob: number; readonly bytes: number };

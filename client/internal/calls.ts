@@ -13,7 +13,7 @@ import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
 import { heldTicket, isPlaced, type Placed } from '../order/held-keys.ts';
 import type { Holder } from '../order/key-lines.ts';
-import type { Barrier, Ticket } from '../order/turn.ts';
+import type { Barrier, Ticket } from '../order/ticket.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
 import type { Rivals } from '../transaction/rivals.ts';

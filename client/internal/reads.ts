@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import { isPlaced, unordered, type Placed } from '../order/held-keys.ts';
-import type { Ticket } from '../order/turn.ts';
+import type { Ticket } from '../order/ticket.ts';
 import type { Deadline } from './deadline.ts';
 import type { Sender } from './sender.ts';
 import { wrongType, versionstampOf } from './keys.ts';

@@ -1,6 +1,6 @@
 import type { Predecessor } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
-import type { Barrier } from '../order/turn.ts';
+import type { Barrier } from '../order/ticket.ts';
 import type { Deadline } from './deadline.ts';
 import type { GetBatcher } from './get-batcher.ts';
 import type { WriteBatcher } from './write-batcher.ts';

@@ -11,7 +11,7 @@ import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import type { OlderNodes } from '../core/older-nodes.ts';
 import type { CallOrder } from '../order/call-order.ts';
-import type { Ticket } from '../order/turn.ts';
+import type { Ticket } from '../order/ticket.ts';
 import type { Deadline } from './deadline.ts';
 import { countPlain, expires, lacksRepeatedKeys } from './older-batches.ts';
 

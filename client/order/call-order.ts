@@ -20,7 +20,7 @@ import type { Deadline } from '../internal/deadline.ts';
 import { WaitingCalls } from '../internal/waiting-calls.ts';
 import { Heartbeats, silenceMs } from './heartbeats.ts';
 import { KeyLines } from './key-lines.ts';
-import { Ticket } from './turn.ts';
+import { Ticket } from './ticket.ts';
 
 /** The writes of unknown outcome that are remembered. */
 const doubtsMax = 4096;

@@ -1,6 +1,6 @@
 /** Finds the calls whose request has ended. In workerd, such a call never settles, and its timers never fire. */
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { Ticket } from './turn.ts';
+import type { Ticket } from './ticket.ts';
 
 const heartbeatMs = 100;
 /** A call without a heartbeat, or a barrier without a result, for twice this long has ended with its request. */

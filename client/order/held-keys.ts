@@ -1,6 +1,6 @@
 /** Lets an operation of several requests keep one place in the order of calls. Adapters are bundled apart, hence `Symbol.for`. */
 import type { KvCallOptions, KvKey } from '../types.ts';
-import type { Ticket } from './turn.ts';
+import type { Ticket } from './ticket.ts';
 
 /** Marks the options of a call that has its place already. `null` is for a call that needs none. The symbol's name is released. */
 export const heldTicket = Symbol.for('kvorum.inTurn');

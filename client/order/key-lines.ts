@@ -17,7 +17,7 @@ import {
 } from './key-use.ts';
 import type { KeyUse, Target } from './key-use.ts';
 import { SpanIndex } from './span-index.ts';
-import { Ticket } from './turn.ts';
+import { Ticket } from './ticket.ts';
 
 /**
  * If reads and writes of a key alternate, each waits for a round trip, and a busy key would fall ever further behind. So

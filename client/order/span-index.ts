@@ -5,7 +5,7 @@
  */
 import { compareBytes } from '../../base/byte-arrays.ts';
 import { spanOfChange, type Change, type Span } from '../internal/spans.ts';
-import { Ticket } from './turn.ts';
+import { Ticket } from './ticket.ts';
 
 /** Calls that are over leave the notes once there are this many more than pending calls. */
 const endedMax = 256;

@@ -1,10 +1,10 @@
 /** Declares the `backup` commands. Each loads its action when it runs. */
 import { Command } from 'commander';
 import type { RunBackup } from './context.ts';
-import { startCommand, stopCommand } from './continuous-commands.ts';
+import { startCommand, stopCommand } from './continuous/commands.ts';
 import { encryptToOption, identityOption } from './key-options.ts';
-import { restoreCommand } from './restore-command.ts';
-import type { SaveOptions } from './save.ts';
+import { restoreCommand } from './restore/command.ts';
+import type { SaveOptions } from './save/save.ts';
 
 const saveHelp = `
 A target is a file, a directory (existing, or written with a final slash), s3://BUCKET/PREFIX,
@@ -46,7 +46,7 @@ function saveCommand(run: RunBackup): Command {
     .addOption(encryptToOption())
     .addHelpText('after', saveHelp)
     .action(async (target: string, raw: SaveOptions, command: Command) => {
-      const { saveBackup } = await import('./save.ts');
+      const { saveBackup } = await import('./save/save.ts');
       await run(command, async (context) => await saveBackup(context, target, raw));
     });
 }

@@ -1,8 +1,8 @@
 /** The trial restores of `backup verify --replay`. */
 import type { ReplayHash } from '../../storage/backup/restore/index.ts';
 import type { BackupContext } from './context.ts';
-import { inTemporaryDirectory } from './restore-directories.ts';
-import { buildState } from './restore-state.ts';
+import { inTemporaryDirectory } from './restore/directories.ts';
+import { buildState } from './restore/state.ts';
 
 export function replayInScratch(context: BackupContext): ReplayHash {
   return async (source, goal) =>

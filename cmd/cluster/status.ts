@@ -21,7 +21,7 @@ import type { ClusterView, MemberView } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
+import { backupToJson, describeBackup } from '../backup/continuous/status.ts';
 import { CommandError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { formatRegions, regionsToJson } from './regions.ts';

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { touches } from '../../../client/internal/spans.ts';
 import { SpanIndex } from '../../../client/order/span-index.ts';
-import { Ticket } from '../../../client/order/turn.ts';
+import { Ticket } from '../../../client/order/ticket.ts';
 
 const key = fc
   .array(fc.constantFrom(0, 1, 2, 0x40), { maxLength: 3 })
