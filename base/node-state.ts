@@ -16,10 +16,11 @@ export type ClockStatus =
 export type HashReport = { readonly index: LogIndex; readonly hash: string };
 
 /** Evidence that this node diverged: its hash at `index`, and the quorum's. */
-export type Fence = HashReport & { readonly quorumHash: string };
+export type HashMismatch = HashReport & { readonly quorumHash: string };
 
 export type DivergenceStatus = {
-  readonly fence: Fence | undefined;
+  /** Set once this node has diverged. The field's name is released. */
+  readonly fence: HashMismatch | undefined;
   /** The last index at which a quorum agreed, or 0. Only a leader compares. */
   readonly comparedIndex: LogIndex;
   /** Peer reports that were evicted before they, or a later one, could be compared (H-3). */

@@ -58,7 +58,7 @@ export function startDamageCare(
     await scrub.close();
   });
   const isHealthy = (): boolean =>
-    !isSalvaged && repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
+    !isSalvaged && repair.pendingCount === 0 && !gateway.lacksState && !node.isDiverged;
   return {
     scrub: {
       request,

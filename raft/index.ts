@@ -15,7 +15,7 @@ export {
 } from './core/membership/membership.ts';
 export { isSameLocation, locationOf } from './core/membership/placement.ts';
 export { hashInterval } from './core/health/divergence.ts';
-export type { Fence } from '../base/node-state.ts';
+export type { HashMismatch } from '../base/node-state.ts';
 export { defaultCoreConfig } from './core/config.ts';
 export type { CoreConfig } from './core/config.ts';
 export type { DiskSpeed } from './core/health/own-disk.ts';

@@ -270,10 +270,10 @@ export class NodeLoop<Result> {
   #onEvent(event: CoreEvent): void {
     if (event.kind === 'contradicted') throw new LogContradictedError(event, this.#core.leader);
     const { nodeId, sending } = this.#parts;
-    // Persist the fence: a restart does not repair the state, and the next comparison may be far off (H-2).
+    // Persist the mismatch: a restart does not repair the state, and the next comparison may be far off (H-2).
     if (event.kind === 'diverged' && event.node === nodeId) {
       const { index, hash, quorumHash } = event;
-      this.#deps.stateMachine.storeFence?.({ index, hash, quorumHash });
+      this.#deps.stateMachine.storeMismatch?.({ index, hash, quorumHash });
     }
     logEvent(this.#deps.logger, event, nodeId);
     // A leader that campaigns after a failed transfer keeps sending.

@@ -26,7 +26,7 @@ import { prefersSnapshot } from './snapshot/log-or-snapshot.ts';
 import { OutgoingSnapshots } from './snapshot/outgoing-snapshots.ts';
 import { findPinnedIndex, findStranded, minSnapshotIndex } from './snapshot/receiver-needs.ts';
 import type { Receivers } from './snapshot/receiver-needs.ts';
-import { untilFenced } from './snapshot/shared-state.ts';
+import { untilDiverged } from './snapshot/shared-state.ts';
 import type { Resumer, SharedState } from './snapshot/shared-state.ts';
 import { SnapshotInstaller } from './snapshot/snapshot-installer.ts';
 import type { SnapshotOfferResult, SnapshotOffer } from './snapshot/snapshot-installer.ts';
@@ -74,7 +74,7 @@ export class RaftNode<Result> {
         log,
         memberships: log.stored.memberships,
         lastApplied: stateMachine.lastApplied,
-        fence: stateMachine.fence,
+        mismatch: stateMachine.mismatch,
         promisedMs: options.promisedMs,
       },
       {
@@ -229,7 +229,7 @@ export class RaftNode<Result> {
     const { stateMachine } = this.#deps;
     const core = this.#core;
     const isUsable = this.#loop.isRunning && !this.#loop.isPaused && !core.lacksState;
-    if (!isUsable || core.isFenced) return undefined;
+    if (!isUsable || core.isDiverged) return undefined;
     const open = (): SnapshotSource | undefined =>
       stateMachine.lastApplied < Math.max(1, minIndex)
         ? undefined
@@ -239,7 +239,7 @@ export class RaftNode<Result> {
       : open();
     if (source === undefined) return undefined;
     const use = resumer === undefined ? { source } : this.#outgoing.use(source, resumer.peer);
-    return { ...use, term: core.term, source: untilFenced(use.source, core) };
+    return { ...use, term: core.term, source: untilDiverged(use.source, core) };
   }
 
   /**
@@ -369,8 +369,8 @@ export class RaftNode<Result> {
   }
 
   /** This node's state diverged from the quorum's; nothing may be served from it (H-2). */
-  get isFenced(): boolean {
-    return this.#core.isFenced;
+  get isDiverged(): boolean {
+    return this.#core.isDiverged;
   }
 
   /** The state machine is behind the start of the log, and unusable until a snapshot is installed (S-12); or `isCatchingUp`. */

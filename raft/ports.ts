@@ -1,5 +1,5 @@
 /** The interfaces that a Raft node depends on. storage/ and rpc/ implement them; tests and the simulator fake them. */
-import type { Fence } from '../base/node-state.ts';
+import type { HashMismatch } from '../base/node-state.ts';
 import type { LogIndex, NodeId, Term } from '../base/brand.ts';
 import type { LogReader } from './core/log-reader.ts';
 import type { IndexedMembership } from './core/membership/membership.ts';
@@ -77,13 +77,13 @@ export interface StateMachine<Result> {
    * states are not compared (H-1).
    */
   hashAt?(index: LogIndex): string | undefined;
-  /** The fence recorded by `storeFence`, possibly before a restart. */
-  readonly fence?: Fence | undefined;
+  /** The mismatch recorded by `storeMismatch`, possibly before a restart. */
+  readonly mismatch?: HashMismatch | undefined;
   /**
    * Durably records, in the background, that this state diverged, until a snapshot replaces it (H-2). Idempotent. A
    * failure stops the node.
    */
-  storeFence?(fence: Fence): void;
+  storeMismatch?(mismatch: HashMismatch): void;
   /** Effects up to this index survive a crash without the log, so compaction stops here (S-3). */
   readonly durableIndex: LogIndex;
   /** Describes the snapshot of files that could be opened in this turn, if any (S-16). */

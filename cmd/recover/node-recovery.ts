@@ -1,4 +1,4 @@
-/** Connects a running node to the fence around a recovered cluster, and to `kvorum token reset-admin`. */
+/** Connects a running node to the stopping of a recovered cluster's old members, and to `kvorum token reset-admin`. */
 import { PeerUnreachableError } from '../../api/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';

@@ -1,5 +1,5 @@
 /**
- * The recovered node's side of the fence. The handshake already keeps the two clusters apart, but old members that
+ * The recovered node stops the old members. The handshake already keeps the two clusters apart, but old members that
  * return could serve clients among themselves, so this looks for them and tells them to stop.
  */
 import type { NodeWarning } from '../../api/index.ts';

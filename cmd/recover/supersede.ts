@@ -1,5 +1,5 @@
 /**
- * An old member's side of the fence: it stops for good when it learns that its cluster was recovered without it.
+ * An old member stops for good when it learns that its cluster was recovered without it.
  *
  * Anyone who reaches a clear-text peer port can claim that. Such a node believes it only if it hears the same at the
  * address of one of its own members.

@@ -2,7 +2,7 @@
  * Limits how much input one event-loop turn processes for a server. Otherwise a burst of requests would delay timers,
  * peers and the log; thirty clients that flood frames or chunks can make a leader lose leadership.
  *
- * Once a turn's budget is spent, connections with new input wait in a queue, in which owners take turns. So does an HTTP/2 connection that has
+ * Once a turn's budget is spent, connections with new input wait in a `FairQueue`. So does an HTTP/2 connection that has
  * started `requestsPerTurn` requests in one read, and a stream with a further message.
  *
  * libuv accepts only one connection of a port in a turn. So while connections arrive, the queue skips some turns, which
@@ -10,7 +10,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Party } from '../../base/fair-share.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 
 /**
  * About 2 ms of work. A read is interrupted only after this many of its own, so a turn starts fewer than twice as many.
@@ -40,7 +40,7 @@ export class ReadScheduler {
   #bytes = 0;
   #mayRead = true;
   #isServing = false;
-  readonly #queue = new Turns<WaitingReader>();
+  readonly #queue = new FairQueue<WaitingReader>();
   readonly #arrivals: Arrivals | undefined;
   /** As of the previous turn, while the budget is spent. */
   #acceptedCount = 0;

@@ -35,7 +35,7 @@ const joiningGroup = {
 export type HealthDeps = DiskWatchDeps & {
   readonly node: Pick<
     RaftNode<unknown>,
-    'status' | 'ageMs' | 'requestRead' | 'isFenced' | 'fullDisks'
+    'status' | 'ageMs' | 'requestRead' | 'isDiverged' | 'fullDisks'
   >;
   readonly nodeId: NodeId;
   readonly isReplica: boolean;
@@ -163,7 +163,7 @@ export class HealthMonitor {
   }
 
   #findFinalCause(): OwnCause | undefined {
-    if (this.#deps.node.isFenced) return 'diverged';
+    if (this.#deps.node.isDiverged) return 'diverged';
     if (this.#deps.isRemoved()) return 'removed';
     return this.#isStopping ? 'stopping' : undefined;
   }

@@ -126,15 +126,15 @@ async function inspectState(directory: string, deps: SeedDeps): Promise<Position
     return await withState(path, deps, async (state): Promise<Position | Problem> => {
       // The tables' checksums do not cover the value log.
       for await (const _ of state.checkRecords(checkBatchBytes));
-      const { fence, lastApplied: index, lastAppliedTerm: term, now } = state;
-      if (fence === undefined)
+      const { mismatch, lastApplied: index, lastAppliedTerm: term, now } = state;
+      if (mismatch === undefined)
         return {
           index,
           term,
           at: index === 0 ? undefined : now,
           ...stampOfPoint(state.catalog, index),
         };
-      const detail = `its state differed from the quorum's at entry ${fence.index}`;
+      const detail = `its state differed from the quorum's at entry ${mismatch.index}`;
       return { kind: 'state diverged', detail };
     });
   } finally {

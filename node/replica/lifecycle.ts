@@ -29,7 +29,7 @@ export type ReplicaLifecycleDeps = {
   };
   /** The peer addresses through which the replica joined. */
   readonly joinAddresses: readonly string[];
-  readonly node: Pick<RaftNode<unknown>, 'ageMs' | 'isFenced' | 'status'>;
+  readonly node: Pick<RaftNode<unknown>, 'ageMs' | 'isDiverged' | 'status'>;
   readonly report: (call: {
     readonly address: string;
     readonly report: ReplicaReport;
@@ -95,7 +95,7 @@ export class ReplicaLifecycle {
 
   #check(): void {
     const { self, node, clock, onCurrent, onFatal } = this.#deps;
-    if (node.isFenced) {
+    if (node.isDiverged) {
       this.#end("this replica's state has diverged from the cluster");
       return;
     }

@@ -7,7 +7,7 @@ import { ClockSkew } from './health/clock-skew.ts';
 import { validateCoreConfig } from './config.ts';
 import type { CoreConfig } from './config.ts';
 import { Divergence } from './health/divergence.ts';
-import type { Fence } from '../../base/node-state.ts';
+import type { HashMismatch } from '../../base/node-state.ts';
 import { Freshness } from './reads/freshness.ts';
 import type { LogReader } from './log-reader.ts';
 import { RaftLog } from './log.ts';
@@ -35,7 +35,7 @@ export type BootState = {
   readonly memberships: readonly IndexedMembership[];
   readonly lastApplied: LogIndex;
   /** Set if the state machine was stored to have diverged and has not been replaced since (H-2). */
-  readonly fence?: Fence | undefined;
+  readonly mismatch?: HashMismatch | undefined;
   /** The election timeout before this start, if it is known (E-12). */
   readonly promisedMs?: number | undefined;
 };
@@ -70,7 +70,7 @@ export function boot({ nodeId, config }: CoreOptions, stored: BootState, deps: C
     memberships: new MembershipHistory(stored.memberships),
     outbox: new Outbox(),
     freshness: new Freshness(config, stored.lastApplied),
-    divergence: new Divergence(nodeId, events, stored.fence),
+    divergence: new Divergence(nodeId, events, stored.mismatch),
     clock,
     disk,
     shutdown: { hasBegun: false },

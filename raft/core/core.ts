@@ -91,8 +91,8 @@ export class RaftCore {
   }
 
   /** This node's state diverged from the quorum's, so it neither leads nor serves reads (H-2). */
-  get isFenced(): boolean {
-    return this.#shared.divergence.isFenced;
+  get isDiverged(): boolean {
+    return this.#shared.divergence.isDiverged;
   }
 
   /** The state machine is behind the start of the log and needs a snapshot (S-12). */
@@ -149,7 +149,7 @@ export class RaftCore {
         if (term > this.term) election.enterTerm(term, 'a peer has a higher term', now);
         if (term === this.term) this.#stepRole(envelope, now);
         election.stepDownIfRemoved(now);
-        election.stepDownIfFenced(now);
+        election.stepDownIfDiverged(now);
         return;
       case 'timeoutNow':
         if (term === this.term) election.onTimeoutNow(message, now);
@@ -230,7 +230,7 @@ export class RaftCore {
   /** Requests a ticket for a linearizable read: from the lease, or else through ReadIndex. */
   requestRead(now: MonotonicMs): RequestReadResult {
     this.#noteInput(now);
-    if (this.isFenced) return { kind: 'noLeader' };
+    if (this.isDiverged) return { kind: 'noLeader' };
     const { role } = this.#election;
     if (role.kind === 'leader' || role.kind === 'follower') return role.requestRead(now);
     return { kind: 'noLeader' };
@@ -278,7 +278,7 @@ export class RaftCore {
    * that. The caller samples `now` after it has read the state.
    */
   ageMs(now: MonotonicMs): number | undefined {
-    if (this.isFenced) return undefined;
+    if (this.isDiverged) return undefined;
     const ticket = this.leaseTicket(now);
     if (ticket !== undefined && ticket.readIndex <= this.#shared.apply.lastApplied) return 0;
     return this.#shared.freshness.ageMs(now);
@@ -342,7 +342,7 @@ export class RaftCore {
     const { nodeId, divergence, memberships } = this.#shared;
     if (this.role === 'leader') divergence.onReport(nodeId, report, memberships.latest.membership);
     else divergence.onOwnHash(report);
-    this.#election.stepDownIfFenced(now);
+    this.#election.stepDownIfDiverged(now);
   }
 
   /** The transport lost its stream to `peer`, and with it any messages in flight. */

@@ -18,14 +18,14 @@ class SenderFencedError extends defineError('SenderFencedError', 'DIVERGED') {
   override readonly retryable = true;
 }
 
-/** Fails every read once the node is fenced, because its state may have diverged before the view was opened (H-2). */
-export function untilFenced(
+/** Fails every read once the node knows that it has diverged, which may have happened before the view was opened (H-2). */
+export function untilDiverged(
   source: SnapshotSource,
-  node: { readonly isFenced: boolean },
+  node: { readonly isDiverged: boolean },
 ): SnapshotSource {
   return withReader(source, async (number) => {
     const chunk = await source.read(number);
-    if (node.isFenced) throw new SenderFencedError("the sender's state has diverged");
+    if (node.isDiverged) throw new SenderFencedError("the sender's state has diverged");
     return chunk;
   });
 }

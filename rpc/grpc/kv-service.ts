@@ -147,7 +147,7 @@ export class KvService {
         if (this.#clock.monotonic() >= deadline) throw new DeadlineExceededError('not-applied');
         hold(bytes);
       });
-      if (this.#gateway.isFenced) throw new DivergedError();
+      if (this.#gateway.isDiverged) throw new DivergedError();
       return encodeFound({ result, stalenessMs }, call);
     } finally {
       hold(0);
@@ -232,7 +232,7 @@ export class KvService {
         discard: (unusable) => unusable.close(),
       });
       const failedChecks = await result.finish();
-      if (this.#gateway.isFenced) throw new DivergedError();
+      if (this.#gateway.isDiverged) throw new DivergedError();
       if (failedChecks.length > 0) this.#data.conflicts.validations += 1;
       return { failedChecks };
     } finally {
@@ -326,8 +326,8 @@ export class KvService {
         { database, user, call, readAt },
         this.#gateway.reads,
       )) {
-        // The node may be fenced during the list (rule H-2).
-        if (this.#gateway.isFenced) throw new DivergedError();
+        // The node may diverge during the list (rule H-2).
+        if (this.#gateway.isDiverged) throw new DivergedError();
         if (this.#clock.monotonic() >= endsAt) {
           throw SlowReaderError.tookTooLong(limits.streamedReadMsMax);
         }

@@ -19,7 +19,7 @@ export function probe(
   return {
     nodeId,
     region: regionOf(members.find(({ id }) => id === nodeId)),
-    isServing: isOwner && !gateway.isFenced && !gateway.lacksState,
+    isServing: isOwner && !gateway.isDiverged && !gateway.lacksState,
     isLeader: role === 'leader',
     holdsReadLease,
     appliedIndex: isOwner ? stampedIndexOf(gateway.state, database) : 0,

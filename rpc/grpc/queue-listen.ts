@@ -41,7 +41,7 @@ export type ListenCall = {
 
 export type ListenDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'isFenced'>;
+  readonly gateway: Pick<Gateway, 'isDiverged'>;
   readonly hub: QueueHub;
   readonly findMessage: (delivery: Delivery) => QueuedMessage | undefined;
   /** Settles deliveries through the log. */
@@ -295,7 +295,7 @@ export class ListenSession {
 /** Throws if this node's consumers must move to another. */
 export function requireServing({ gateway, hub }: Pick<ListenDeps, 'gateway' | 'hub'>): void {
   if (hub.isStopped) throw new StoppingError('the node is stopping; listen again on another node');
-  if (gateway.isFenced) throw new DivergedError();
+  if (gateway.isDiverged) throw new DivergedError();
   if (hub.shouldFailOver) throw new NoLeaderError();
 }
 

@@ -2,7 +2,7 @@
 import { limits } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 import { localLedger } from '../../net/index.ts';
 
 /** Yields wherever other work may run. */
@@ -16,7 +16,7 @@ export class Pacer {
   readonly #clock: Clock;
   #spentMs = 0;
   /** One for each paused request. */
-  readonly #waiting = new Turns<() => void>();
+  readonly #waiting = new FairQueue<() => void>();
 
   constructor(clock: Clock, ledger = localLedger) {
     this.heldBytes = ledger.share(limits.callBytesInFlightMax);

@@ -201,8 +201,8 @@ export class SnapshotReads {
       const measured = await this.#measure(call, view, hold);
       if (measured === undefined) return clientDisconnected;
       const { held, rangeBytes } = measured;
-      // The node may have been fenced meanwhile (rule H-2).
-      if (this.#gateway.isFenced) throw new DivergedError();
+      // The node may have diverged meanwhile (rule H-2).
+      if (this.#gateway.isDiverged) throw new DivergedError();
       if (held !== undefined) {
         const parts = held.flatMap((entries, position) => [
           encodeRangeHeader(rangeBytes[position] ?? 0),
@@ -268,7 +268,7 @@ export class SnapshotReads {
       for await (const entries of chunksOf(view, grant.database, range)) {
         const chunk = encodeRangeEntries(entries);
         sent += chunk.length;
-        if (this.#gateway.isFenced) throw new DivergedError();
+        if (this.#gateway.isDiverged) throw new DivergedError();
         grant.recheck();
         if (this.#clock.monotonic() >= endsAt) throw SlowReaderError.tookTooLong(streamedReadMsMax);
         yield chunk;

@@ -94,8 +94,8 @@ async function* frames(
   yield keepAliveFrame;
   try {
     const { done, value } = await first;
-    // A fenced node sends no state (rule H-2).
-    if (done === true || gateway.isFenced) return;
+    // A diverged node sends no state (rule H-2).
+    if (done === true || gateway.isDiverged) return;
     yield value;
     let confirmedAtMs: number = clock.monotonic();
     for await (const frame of states) {

@@ -5,7 +5,7 @@
 import { limits, PeerProtocolError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { capacityOf, type FairShare, type Party } from '../../base/fair-share.ts';
-import { laneKeyOf, newLane, type Lane } from '../../base/turns.ts';
+import { laneKeyOf, newLane, type Lane } from '../../base/fair-queue.ts';
 import { FrameKind, RelayMessage } from '../../protos/gen/relay.ts';
 import type { IRelayFrame, IRelayMessage, RelayFrame } from '../../protos/gen/relay.ts';
 import { frameCostBytes, partBytes, windowBytes } from './limits.ts';

@@ -7,7 +7,7 @@ import { fillPrefixes, type PublicSigningKey } from '../../api/model/index.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { RecentCache } from '../../base/recent-cache.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 import { defaultDatabaseName, type CatalogReads, type StoredIssuer } from '../../storage/index.ts';
 import { findPart, findRefusedClaim, type Fields } from './claim-lookup.ts';
 import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
@@ -80,7 +80,7 @@ export class SignedTokens {
   readonly #cache: RecentCache<{ key: string; bytes: number; access: SignedAccess }>;
   readonly #pending = new Map<string, Promise<Verdict>>();
   readonly #share = new FairShare(pendingMax);
-  readonly #waiting = new Turns<() => void>();
+  readonly #waiting = new FairQueue<() => void>();
   #running = 0;
 
   constructor(deps: Deps) {

@@ -115,7 +115,7 @@ export class GroupContext {
   get term(): Term | undefined {
     const { node, machine, gateway } = this.deps;
     const isReady =
-      !this.#isStopped && !gateway.isFenced && machine.lastAppliedTerm === node.leaderTerm;
+      !this.#isStopped && !gateway.isDiverged && machine.lastAppliedTerm === node.leaderTerm;
     return isReady ? node.leaderTerm : undefined;
   }
 
@@ -260,7 +260,7 @@ export class GroupContext {
         this.#waits.delete(giveUp);
         const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
         if (outcome.kind === 'refused') reject(refusals[outcome.reason]());
-        else if (result?.kind === 'catalog' && !this.deps.gateway.isFenced) resolve(result);
+        else if (result?.kind === 'catalog' && !this.deps.gateway.isDiverged) resolve(result);
         else giveUp();
       });
     });

@@ -66,7 +66,7 @@ export type GatewayNode = Pick<
   | 'requestRead'
   | 'holds'
   | 'ageMs'
-  | 'isFenced'
+  | 'isDiverged'
   | 'lacksState'
   | 'fullDisks'
   | 'leadership'
@@ -123,7 +123,7 @@ export class RequestGateway implements Gateway {
     this.#writes = new PendingWrites(owner, {
       ...deps,
       node: () => this.#requireNode(),
-      isFenced: () => this.isFenced,
+      isDiverged: () => this.isDiverged,
       findRefusal: (command, user) => this.#findRefusal(command, user),
       resolver: this.#resolver,
       inFlight: this.#inFlight,
@@ -145,8 +145,8 @@ export class RequestGateway implements Gateway {
     return this.#deps.status();
   }
 
-  get isFenced(): boolean {
-    return this.#node?.isFenced === true;
+  get isDiverged(): boolean {
+    return this.#node?.isDiverged === true;
   }
 
   /** Also true on a removed node, whose state will never be current again. */
@@ -228,7 +228,7 @@ export class RequestGateway implements Gateway {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
     for (;;) {
       this.#requireRunning();
-      if (this.isFenced) throw new DivergedError();
+      if (this.isDiverged) throw new DivergedError();
       // An unready node gives up early, so that the client learns why and has time to try another.
       const until = this.#deps.readObstacle?.() === undefined ? deadline : asMonotonicMs(heldUntil);
       const ticket = await this.#awaitTicket(until, (node, settle) =>
@@ -288,8 +288,8 @@ export class RequestGateway implements Gateway {
         const settle = (outcome: ProposalOutcome<Applied>): void => {
           if (gated !== undefined) this.#gate.leave(gated);
           const isCommitted = outcome.kind === 'committed';
-          // A fenced node's result may differ from the quorum's.
-          resolve(isCommitted && this.isFenced ? { kind: 'unknown' } : toForwardOutcome(outcome));
+          // A diverged node's result may differ from the quorum's.
+          resolve(isCommitted && this.isDiverged ? { kind: 'unknown' } : toForwardOutcome(outcome));
         };
         this.#resolver.propose(decoded, settle, { term, bytes: command }, user, rivalry);
       };
@@ -454,7 +454,7 @@ export class RequestGateway implements Gateway {
   }
 
   #holds(ticket: ReadTicket): boolean {
-    return !this.isFenced && !this.#isDamaged && this.#requireNode().holds(ticket);
+    return !this.isDiverged && !this.#isDamaged && this.#requireNode().holds(ticket);
   }
 
   #requireRunning(): void {

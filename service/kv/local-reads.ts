@@ -146,7 +146,7 @@ export class LocalReads {
     deadline: MonotonicMs,
     reading: Reading<T>,
   ): WithStaleness<T> | Promise<WithStaleness<T>> {
-    if (this.#gateway.isFenced) throw new DivergedError();
+    if (this.#gateway.isDiverged) throw new DivergedError();
     if (this.#gateway.lacksState) return this.#confirmed(deadline, reading);
     const result = this.#attempt(reading);
     if (result instanceof Miss)

@@ -73,7 +73,7 @@ type ForwardedState = {
   readonly term: Term;
   /**
    * False once its absence from the apply stream proves nothing: a snapshot skipped entries, or this node applied it
-   * while fenced.
+   * while diverged.
    */
   isProvable: boolean;
   /** True once the leader will send no response for it. */
@@ -103,7 +103,7 @@ export type PendingWritesDeps = {
   readonly isRemoved: () => boolean;
   readonly node: () => Pick<RaftNode<Applied>, 'leadership'>;
   readonly resolver: Pick<Resolver, 'propose'>;
-  readonly isFenced: () => boolean;
+  readonly isDiverged: () => boolean;
   /** On the leader: returns an error if the cluster has no capacity for the command. */
   readonly findRefusal: (
     command: ClientCommand,
@@ -151,7 +151,7 @@ export class PendingWrites {
         reject(new StoppingError());
         return;
       }
-      if (this.#deps.isFenced()) {
+      if (this.#deps.isDiverged()) {
         reject(new DivergedError());
         return;
       }
@@ -309,7 +309,7 @@ export class PendingWrites {
 
   #settleCommitted(write: PendingWrite, { result }: Applied): void {
     this.#settle(write.requestId, ({ resolve, reject }) => {
-      if (this.#deps.isFenced())
+      if (this.#deps.isDiverged())
         reject(new OutcomeUnknownError('the state of this node has diverged from the cluster'));
       else if (result !== undefined) resolve(result);
       else reject(new OutcomeUnknownError('the command was applied without a result'));
@@ -346,10 +346,10 @@ export class PendingWrites {
     }
   }
 
-  /** A fenced node must not return its result. The write was executed, though, so it must not count as lost. */
+  /** A diverged node must not return its result. The write was executed, though, so it must not count as lost. */
   #onOwnResult(requestId: number, result: CommandResult): void {
     const write = this.#writes.get(requestId);
-    if (!this.#deps.isFenced()) {
+    if (!this.#deps.isDiverged()) {
       this.#settle(requestId, ({ resolve }) => {
         resolve(result);
       });

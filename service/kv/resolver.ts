@@ -35,7 +35,7 @@ type ResolverDeps = {
     | 'commandsAhead'
     | 'logEnd'
     | 'leadership'
-    | 'isFenced'
+    | 'isDiverged'
     | 'tryReadTicket'
     | 'requestRead'
   >;
@@ -277,7 +277,7 @@ export class Resolver {
   #mayDecide(commit: Commit): boolean {
     const node = this.#deps.node();
     const { role, term } = node.leadership();
-    if (role !== 'leader' || term !== commit.term || node.isFenced)
+    if (role !== 'leader' || term !== commit.term || node.isDiverged)
       this.#refuse(commit, 'notLeader');
     return this.#commits.has(commit);
   }

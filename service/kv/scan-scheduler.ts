@@ -5,10 +5,10 @@
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
  *
- * Databases take turns by cost: a turn is one read, or several small ones. Users share a turn, as in base/turns.ts.
+ * Databases take turns by cost: a turn is one read, or several small ones. Users share a turn, as in base/fair-queue.ts.
  */
 import type { Clock } from '../../base/clock.ts';
-import { laneKeyOf, newLane, type Lane } from '../../base/turns.ts';
+import { laneKeyOf, newLane, type Lane } from '../../base/fair-queue.ts';
 import type { ListedEntry, RangeScan, ReadView } from '../../storage/index.ts';
 import { limits, scansAtOnceMax } from '../../api/index.ts';
 

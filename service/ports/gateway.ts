@@ -184,7 +184,7 @@ export interface Gateway {
    */
   ageMs(): number | undefined;
   /** This node's state has diverged from the quorum's and must not be read (H-2). */
-  readonly isFenced: boolean;
+  readonly isDiverged: boolean;
   /** This node has lost its state and awaits a snapshot. What it has is older than what it served before (S-12). */
   readonly lacksState: boolean;
   /** Resolves to true when `index` is applied, or to false if the wait ends first. */

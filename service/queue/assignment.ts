@@ -1,7 +1,7 @@
 /** Assigns the due messages of each queue to its waiting consumers, in short turns, once no grace period forbids that. */
 import { claimsMax } from '../../api/index.ts';
 import { asTerm } from '../../base/brand.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 import type { Delivery, QueueChange } from '../../storage/index.ts';
 import { commitIndexOf, decodeQueueKey, encodeDelivery, queueNameOf } from '../../storage/index.ts';
 import { isLogged, type Claims } from './claims.ts';
@@ -26,7 +26,7 @@ export class Assignment {
   readonly #leadership: Readonly<Leadership>;
   readonly #claims: Claims;
   readonly #queues = new Map<string, DispatchedQueue>();
-  readonly #due = new Turns<DispatchedQueue>();
+  readonly #due = new FairQueue<DispatchedQueue>();
   #isTurnDue = false;
   /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();

@@ -56,7 +56,7 @@ const gapMsMin = 1;
 
 export type ChangesHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isDiverged' | 'lacksState' | 'reads'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
@@ -138,7 +138,7 @@ export class ChangesHub implements ChangesPort {
 
   /** See `WatchHub.onDiverged`. */
   onDiverged(): void {
-    if (this.#deps.gateway.isFenced) this.#queue.makeAllDue();
+    if (this.#deps.gateway.isDiverged) this.#queue.makeAllDue();
   }
 
   /** See `WatchHub.onApplied`. */
@@ -359,7 +359,7 @@ export class ChangesHub implements ChangesPort {
 
   #requireChangeLog(database: number): ChangeReads {
     const { gateway, changes } = this.#deps;
-    if (gateway.isFenced) throw new DivergedError();
+    if (gateway.isDiverged) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     requireServed(gateway.state, database);
     const found = changes();

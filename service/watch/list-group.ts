@@ -35,7 +35,7 @@ export type LiveList = {
 
 export type ListDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isDiverged' | 'lacksState' | 'reads'>;
   readonly watchedPages: WatchedPages;
   /** See `ListPace`. */
   readonly activeMs?: (() => number) | undefined;
@@ -179,7 +179,7 @@ export class ListGroup {
   async #read(isWhole: boolean): Promise<ListUpdate> {
     const { gateway, watchedPages, catalog } = this.#deps;
     const { query } = this;
-    if (gateway.isFenced) throw new DivergedError();
+    if (gateway.isDiverged) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     requireServed(gateway.state, query.database);
     const index = gateway.state.indexOfRange(query);

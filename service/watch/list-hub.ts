@@ -54,7 +54,7 @@ export class ListHub implements ListsPort {
 
   /** See `WatchHub.onDiverged`. */
   onDiverged(): void {
-    if (!this.#deps.gateway.isFenced) return;
+    if (!this.#deps.gateway.isDiverged) return;
     for (const group of this.#groups.values()) group.endAll(new DivergedError());
   }
 

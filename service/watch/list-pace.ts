@@ -9,7 +9,7 @@
  */
 import { limits } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { laneKeyOf } from '../../base/turns.ts';
+import { laneKeyOf } from '../../base/fair-queue.ts';
 
 /** The pause for each part of an update, in milliseconds. A read counts as `messagesPerRead` messages. */
 const pauseMs = { message: 0.5, entry: 0.1, byte: 1 / 16_384 };

@@ -1,6 +1,6 @@
 /** Starts the rounds of live lists. Databases and users take turns. */
 import type { Clock } from '../../base/clock.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 
 /** Each running round holds a view and a page. */
 const roundsMax = 8;
@@ -15,7 +15,7 @@ type Group = {
 export class ListRounds {
   readonly #clock: Clock;
   readonly #startsPerTurn: number;
-  readonly #waiting = new Turns<Group>();
+  readonly #waiting = new FairQueue<Group>();
   #runningCount = 0;
   #isTurnDue = false;
 

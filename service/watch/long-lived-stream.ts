@@ -27,7 +27,7 @@ import type { Gateway } from '../ports/gateway.ts';
 import type { Receiver, Source } from '../ports/watch.ts';
 
 export type LongLivedStreamDeps = {
-  readonly gateway: Pick<Gateway, 'isFenced' | 'readBarrier'>;
+  readonly gateway: Pick<Gateway, 'isDiverged' | 'readBarrier'>;
   readonly clock: Clock;
 };
 
@@ -148,7 +148,7 @@ export class LongLivedStream<State> implements Receiver<State> {
   #send(state: State): void {
     const { gateway } = this.#deps;
     // The node may have diverged since the state was read (H-2).
-    if (gateway.isFenced) {
+    if (gateway.isDiverged) {
       this.#end(new DivergedError());
       return;
     }
@@ -197,7 +197,7 @@ export class LongLivedStream<State> implements Receiver<State> {
     const nowMs = clock.monotonic();
     this.#sinceMs ??= Math.floor(nowMs);
     const elapsedMs = nowMs - this.#sinceMs;
-    if (gateway.isFenced) this.#end(new DivergedError());
+    if (gateway.isDiverged) this.#end(new DivergedError());
     else if (nowMs >= deadline) this.#end(new DeadlineExceededError('not-applied'));
     else if (this.#isWriting && this.#sink.isTimed && elapsedMs >= listStallMs) {
       this.#end(new SlowReaderError(`the client read nothing for ${listStallMs} ms`));

@@ -9,7 +9,7 @@
  */
 import type { Clock, Timer } from '../../base/clock.ts';
 import { partyKeyOf } from '../../base/fair-share.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 import { SetMap } from '../../base/set-map.ts';
 import { ChangeCursor, type ChangeSource } from '../../storage/index.ts';
 import type { ClientReads } from '../ports/gateway.ts';
@@ -56,7 +56,7 @@ export type WaitQueueDeps = {
 export class WaitQueue {
   readonly #deps: WaitQueueDeps;
   readonly #waiters = new Set<Waiter>();
-  readonly #queue = new Turns<Waiter>();
+  readonly #queue = new FairQueue<Waiter>();
   /** By `partyKeyOf`. */
   readonly #holds = new Map<number | string, Hold>();
   readonly #byDatabase = new SetMap<number, Waiter>();

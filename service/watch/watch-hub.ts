@@ -78,7 +78,7 @@ type Shared = {
 
 export type WatchHubDeps = {
   readonly clock: Clock;
-  readonly gateway: Pick<Gateway, 'state' | 'isFenced' | 'lacksState' | 'reads'>;
+  readonly gateway: Pick<Gateway, 'state' | 'isDiverged' | 'lacksState' | 'reads'>;
   readonly watchedKeys: WatchedKeys;
   readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
 };
@@ -153,7 +153,7 @@ export class WatchHub implements WatchPort {
 
   /** Call when any node has diverged. If it is this one, every watch ends with `DivergedError`. */
   onDiverged(): void {
-    if (this.#deps.gateway.isFenced) this.#queue.makeAllDue();
+    if (this.#deps.gateway.isDiverged) this.#queue.makeAllDue();
   }
 
   /** Call after each apply. If the catalog has changed, watches recheck their access, and follow replaced data. */
@@ -180,7 +180,7 @@ export class WatchHub implements WatchPort {
   /** The watches of a group run consecutively and share one read, because nothing is applied during a turn. */
   #read(group: WatchGroup, user: string | undefined): Read | Miss {
     const { gateway } = this.#deps;
-    if (gateway.isFenced) throw new DivergedError();
+    if (gateway.isDiverged) throw new DivergedError();
     if (gateway.lacksState) throw TooStaleError.stateIsLost();
     const { database, keys } = group;
     requireServed(gateway.state, database);

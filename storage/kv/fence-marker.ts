@@ -4,7 +4,7 @@
  * format is that of sealed-text.ts.
  */
 import { asLogIndex, isCount } from '../../base/brand.ts';
-import type { Fence } from '../../raft/index.ts';
+import type { HashMismatch } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { CorruptionError } from '../errors.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
@@ -13,7 +13,7 @@ import { bytesOfText, fenceMarkerKey, textOfBytes } from './model/keyspace.ts';
 const title = 'kvorum fence-note 1';
 const fields = ['index', 'hash', 'quorumHash'] as const;
 
-export function putFence({ index, hash, quorumHash }: Fence): EngineWrite {
+export function putFence({ index, hash, quorumHash }: HashMismatch): EngineWrite {
   const value = encodeSealedText(title, [
     [fields[0], String(index)],
     [fields[1], hash],
@@ -23,7 +23,7 @@ export function putFence({ index, hash, quorumHash }: Fence): EngineWrite {
 }
 
 /** Returns the stored fence, if any. Throws `CorruptionError` if it is damaged. */
-export function findFence(engine: Engine): Fence | undefined {
+export function findFence(engine: Engine): HashMismatch | undefined {
   const value = engine.get(fenceMarkerKey);
   if (value === undefined) return undefined;
   const text = decodeSealedText(bytesOfText(value), title, fields);

@@ -17,7 +17,7 @@ import type { Random } from '../../base/random.ts';
 import { logLines } from '../../base/pinned-messages.ts';
 import type {
   Entry,
-  Fence,
+  HashMismatch,
   SnapshotMeta,
   SnapshotSource,
   StateFiles,
@@ -125,7 +125,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   /** The last index of the latest checkpoint that has begun. */
   #frozenIndex = 0;
   #installing: Promise<void> | undefined;
-  #fencing: Promise<void> | undefined;
+  #storingMismatch: Promise<void> | undefined;
   /** The timer before the next migration step, or `due` once it has fired. */
   #migrationPause: Timer | 'due' | undefined;
   #closing: Promise<void> | undefined;
@@ -198,11 +198,11 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     return machine;
   }
 
-  storeFence(fence: Fence): void {
-    if (this.#fencing !== undefined) return;
-    this.#fencing = this.#storeFence(fence);
-    void this.#fencing.then(() => {
-      this.#fencing = undefined;
+  storeMismatch(mismatch: HashMismatch): void {
+    if (this.#storingMismatch !== undefined) return;
+    this.#storingMismatch = this.#storeMismatch(mismatch);
+    void this.#storingMismatch.then(() => {
+      this.#storingMismatch = undefined;
     });
   }
 
@@ -432,7 +432,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     this.state.prefetcher.stop();
     await this.incoming.close();
     if (!this.#fileSources.isEmpty) await this.#fileSources.stop();
-    await this.#fencing;
+    await this.#storingMismatch;
     if (typeof this.#migrationPause === 'object') this.#migrationPause.cancel();
     if (this.#failure === undefined) {
       await this.checkpoint().catch((error: unknown) => {
@@ -495,14 +495,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   }
 
   /** Runs between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap. */
-  async #storeFence(fence: Fence): Promise<void> {
+  async #storeMismatch(mismatch: HashMismatch): Promise<void> {
     const state = this.state;
     while (this.#writing !== undefined || this.#installing !== undefined) {
       await (this.#writing ?? this.#installing);
     }
     // Skip the write if a snapshot has replaced the diverged state.
-    if (this.state === state && this.#failure === undefined && this.fence === undefined) {
-      this.#writing = this.#writeExclusive(async () => await state.engine.write([putFence(fence)]));
+    if (this.state === state && this.#failure === undefined && this.mismatch === undefined) {
+      this.#writing = this.#writeExclusive(
+        async () => await state.engine.write([putFence(mismatch)]),
+      );
       await this.#writing;
     }
   }

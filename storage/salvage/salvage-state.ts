@@ -142,7 +142,7 @@ async function build(job: Job, deps: Deps): Promise<number> {
         onSkip: (key) => losses.add([key, key]),
       },
     );
-    if (machine.fence !== undefined)
+    if (machine.mismatch !== undefined)
       losses.notes.add("unknown entries, because the state had diverged from the quorum's");
     if (isMarkLost)
       losses.notes.add(

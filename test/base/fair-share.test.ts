@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FairShare } from '../../base/fair-share.ts';
-import { Turns } from '../../base/turns.ts';
+import { FairQueue } from '../../base/fair-queue.ts';
 
 function takeAll(share: FairShare, database: number, user?: string): number {
   let count = 0;
@@ -30,11 +30,11 @@ test('whatever users take, the backend has a tenth, and another database a fifth
 });
 
 test('users take turns with each other, and together with the backend', () => {
-  const turns = new Turns<string>();
-  for (const item of ['a1', 'a2', 'a3', 'b1', 'c1']) turns.add(1, item, item[0]);
-  for (const item of ['X', 'Y']) turns.add(1, item);
-  turns.delete(1, 'a2', 'a');
+  const queue = new FairQueue<string>();
+  for (const item of ['a1', 'a2', 'a3', 'b1', 'c1']) queue.add(1, item, item[0]);
+  for (const item of ['X', 'Y']) queue.add(1, item);
+  queue.delete(1, 'a2', 'a');
   const served: string[] = [];
-  while (!turns.isEmpty) turns.run(1, (item) => served.push(item));
+  while (!queue.isEmpty) queue.run(1, (item) => served.push(item));
   expect(served.join(' ')).toBe('a1 X b1 Y c1 a3');
 });

@@ -400,20 +400,20 @@ describe('a follower', () => {
     expect(log.lastIndex).toBe(2);
   });
 
-  it('stores a fence when its state has diverged, and shares no snapshot (H-2)', async () => {
+  it('stores the mismatch when its state has diverged, and shares no snapshot (H-2)', async () => {
     const { clock, machine, node } = startNode([alone, other, third]);
-    const storeFence = vi.fn<() => void>();
-    Object.assign(machine, { hashAt: () => 'own', storeFence });
+    const storeMismatch = vi.fn<() => void>();
+    Object.assign(machine, { hashAt: () => 'own', storeMismatch });
     node.receive(Array.from({ length: hashInterval }, (_, at) => appendAt(2 + at)));
     await clock.run();
     const { message, ...route } = heartbeat();
     const diverged = { index: hashInterval, hash: 'quorum' };
     node.receive([{ ...route, message: { ...message, diverged } }]);
     await clock.run();
-    expect(storeFence.mock.calls).toEqual([
+    expect(storeMismatch.mock.calls).toEqual([
       [{ index: hashInterval, hash: 'own', quorumHash: 'quorum' }],
     ]);
-    expect(node.isFenced).toBe(true);
+    expect(node.isDiverged).toBe(true);
     expect(node.shareSnapshot(asLogIndex(1))).toBeUndefined();
   });
 });

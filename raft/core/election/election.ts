@@ -218,8 +218,8 @@ export class Election {
   }
 
   /** A leader whose state diverged from the quorum's steps down (H-2). */
-  stepDownIfFenced(now: MonotonicMs): void {
-    if (this.#role.kind !== 'leader' || !this.#shared.divergence.isFenced) return;
+  stepDownIfDiverged(now: MonotonicMs): void {
+    if (this.#role.kind !== 'leader' || !this.#shared.divergence.isDiverged) return;
     this.#abdicate(this.#role, 'state diverged from the quorum', now);
   }
 
@@ -261,7 +261,7 @@ export class Election {
   /** A candidate must be a voter (E-15) with a working disk (E-16) and a usable state machine (S-12, H-2). */
   get #mayCampaign(): boolean {
     const { nodeId, memberships, persistence, apply, divergence } = this.#shared;
-    if (this.#isStalled || apply.isBlocked || divergence.isFenced) return false;
+    if (this.#isStalled || apply.isBlocked || divergence.isDiverged) return false;
     return memberships.mayCampaign(nodeId, persistence.commitIndex);
   }
 

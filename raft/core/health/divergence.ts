@@ -1,12 +1,12 @@
 /**
  * Detects diverged state machines (H-1 to H-3). Each node reports its state hash at the last multiple of
  * `hashInterval`. The leader finds the quorum's hash and notifies nodes that differ. Such a node checks the notice
- * against its own hash and fences itself: it neither leads nor serves reads, though its log and vote still count.
+ * against its own hash and counts as diverged: it neither leads nor serves reads, though its log and vote still count.
  *
  * Reports concern committed entries, so they stay valid across leaders. An index that too few nodes reported counts as
  * uncompared, not as equal.
  */
-import type { DivergenceStatus, Fence, HashReport } from '../../../base/node-state.ts';
+import type { DivergenceStatus, HashMismatch, HashReport } from '../../../base/node-state.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { LogIndex, NodeId } from '../../../base/brand.ts';
 import { allVoters, tallyVotes } from '../quorum.ts';
@@ -40,19 +40,19 @@ export class Divergence {
   readonly #notices = new Map<NodeId, HashReport>();
   /** The last index at which each node was compared. */
   readonly #comparedAt = new Map<NodeId, LogIndex>();
-  #fence: Fence | undefined;
+  #mismatch: HashMismatch | undefined;
   #comparedIndex = asLogIndex(0);
   #uncomparedCount = 0;
 
-  /** `fence` was persisted before the restart. */
-  constructor(self: NodeId, events: CoreEvent[], fence?: Fence) {
+  /** `mismatch` was persisted before the restart. */
+  constructor(self: NodeId, events: CoreEvent[], mismatch?: HashMismatch) {
     this.#self = self;
     this.#events = events;
-    if (fence !== undefined) this.#setFence(fence);
+    if (mismatch !== undefined) this.#setMismatch(mismatch);
   }
 
-  get isFenced(): boolean {
-    return this.#fence !== undefined;
+  get isDiverged(): boolean {
+    return this.#mismatch !== undefined;
   }
 
   /** This node's latest report, for the leader. */
@@ -67,7 +67,7 @@ export class Divergence {
 
   get status(): DivergenceStatus {
     return {
-      fence: this.#fence,
+      fence: this.#mismatch,
       comparedIndex: this.#comparedIndex,
       uncomparedCount: this.#uncomparedCount,
       diverged: this.#notices.size === 0 ? [] : [...this.#notices.keys()].toSorted(),
@@ -93,7 +93,7 @@ export class Divergence {
   /** The leader says that the quorum's hash differs from the one this node reported. */
   onNotice({ index, hash: quorumHash }: HashReport): void {
     const hash = this.#points.get(index)?.hashes.get(this.#self);
-    if (hash !== undefined && hash !== quorumHash) this.#setFence({ index, hash, quorumHash });
+    if (hash !== undefined && hash !== quorumHash) this.#setMismatch({ index, hash, quorumHash });
   }
 
   /** Forgets the peers that are gone, since replicas come and go without end. */
@@ -105,9 +105,9 @@ export class Divergence {
     }
   }
 
-  /** A snapshot replaced the state machine, which lifts the fence (S-12). */
+  /** A snapshot replaced the state machine, which ends the divergence (S-12). */
   onStateReplaced(): void {
-    this.#fence = undefined;
+    this.#mismatch = undefined;
     this.#reports.delete(this.#self);
     for (const { hashes } of this.#points.values()) hashes.delete(this.#self);
   }
@@ -170,7 +170,7 @@ export class Divergence {
       if (hash === quorumHash) {
         if ((this.#notices.get(node)?.index ?? index) < index) this.#notices.delete(node);
       } else if (node === this.#self) {
-        this.#setFence({ index, hash, quorumHash });
+        this.#setMismatch({ index, hash, quorumHash });
       } else {
         if (!this.#notices.has(node)) {
           this.#events.push({ kind: 'diverged', node, index, hash, quorumHash });
@@ -191,11 +191,11 @@ export class Divergence {
     this.#events.push({ kind: 'stateDisputed', index, hashes: new Map(point.hashes) });
   }
 
-  #setFence(fence: Fence): void {
-    if (this.#fence === undefined) {
-      this.#events.push({ kind: 'diverged', node: this.#self, ...fence });
+  #setMismatch(mismatch: HashMismatch): void {
+    if (this.#mismatch === undefined) {
+      this.#events.push({ kind: 'diverged', node: this.#self, ...mismatch });
     }
-    this.#fence = fence;
+    this.#mismatch = mismatch;
   }
 }
 

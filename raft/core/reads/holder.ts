@@ -78,13 +78,13 @@ export class ReadLeaseHolder {
   get #isEligible(): boolean {
     const { nodeId, config, memberships, apply, divergence, shutdown } = this.#shared;
     if (!mayHoldReadLease(memberships.latest.membership, nodeId)) return false;
-    return config.leaseEnabled && !apply.isBlocked && !divergence.isFenced && !shutdown.hasBegun;
+    return config.leaseEnabled && !apply.isBlocked && !divergence.isDiverged && !shutdown.hasBegun;
   }
 
   #servingLease(now: MonotonicMs): Lease | undefined {
     const lease = this.#lease;
     if (lease === undefined || now >= lease.until) return undefined;
-    return this.#meetsFloor(lease.floor) && !this.#shared.divergence.isFenced ? lease : undefined;
+    return this.#meetsFloor(lease.floor) && !this.#shared.divergence.isDiverged ? lease : undefined;
   }
 
   /** A log that ends in the leader's term matches the leader's throughout (G-5). */

@@ -256,7 +256,7 @@ export class KeptBackups {
     const { clock, machine } = this.#deps;
     for (const backup of this.#backups.values()) {
       const { id, readAt } = backup;
-      if (isFenced(machine)) this.#abandon(id, 'the state of this node has diverged');
+      if (isDiverged(machine)) this.#abandon(id, 'the state of this node has diverged');
       else if (clock.monotonic() - readAt < unreadMs) continue;
       else if (machine.isShortOfSpace) this.#abandon(id, 'disk space is short');
       else {
@@ -298,9 +298,9 @@ export class KeptBackups {
   }
 }
 
-function isFenced(machine: KvStateMachine): boolean {
+function isDiverged(machine: KvStateMachine): boolean {
   try {
-    return machine.fence !== undefined;
+    return machine.mismatch !== undefined;
   } catch (error) {
     // The node's other readers deal with a failing engine.
     ignoreFailure(error);

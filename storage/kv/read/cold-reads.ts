@@ -10,7 +10,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { FairShare, type Party } from '../../../base/fair-share.ts';
 import { invariant } from '../../../base/invariant.ts';
-import { Turns } from '../../../base/turns.ts';
+import { FairQueue } from '../../../base/fair-queue.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { ViewEndedError } from '../../errors.ts';
 import type { Version } from '../memtable/memtable.ts';
@@ -81,8 +81,8 @@ export class ColdReads {
   readonly #held = new Map<KeyText, Held>();
   readonly #waitingKeys = new FairShare(waitingKeysMax);
   /** Reads of one key have a queue of their own: they end with their fetch, so they need not wait for memory. */
-  readonly #ofOneKey = new Turns<Round>();
-  readonly #ofSeveralKeys = new Turns<Round>();
+  readonly #ofOneKey = new FairQueue<Round>();
+  readonly #ofSeveralKeys = new FairQueue<Round>();
   /** The read that goes on beyond `heldBytesMax`. It is in neither queue. */
   #favored: Round | undefined;
   #prefersOneKey = false;
@@ -265,7 +265,7 @@ export class ColdReads {
   }
 }
 
-function takeNext(queue: Turns<Round>): Round | undefined {
+function takeNext(queue: FairQueue<Round>): Round | undefined {
   let next: Round | undefined;
   queue.run(1, (round) => {
     next = round;

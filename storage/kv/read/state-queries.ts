@@ -1,7 +1,7 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
 import { featureVersions } from '../../../api/model/index.ts';
 import type { LogIndex, Term, WallMs } from '../../../base/brand.ts';
-import type { Entry, Fence, SnapshotMeta } from '../../../raft/index.ts';
+import type { Entry, HashMismatch, SnapshotMeta } from '../../../raft/index.ts';
 import { laterOf, type AppliedState } from '../applied-state.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import type { StateFormat } from '../checked-engine.ts';
@@ -109,7 +109,7 @@ export abstract class StateQueries {
     return meta?.last.index === this.state.checkpointed ? meta : undefined;
   }
 
-  get fence(): Fence | undefined {
+  get mismatch(): HashMismatch | undefined {
     return findFence(this.state.engine);
   }
 

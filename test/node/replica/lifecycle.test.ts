@@ -14,7 +14,7 @@ function startReplica(joinAddresses = ['join:1']) {
   const status = new FakeAdminNode(membership({ voters: [1, 2] })).status();
   const world = {
     ageMs: undefined as number | undefined,
-    isFenced: false,
+    isDiverged: false,
     delayMs: 0,
     responses: new Map<string, ReplicaStanding | Error>(),
     calls: [] as string[],
@@ -25,8 +25,8 @@ function startReplica(joinAddresses = ['join:1']) {
     joinAddresses,
     node: {
       ageMs: () => world.ageMs,
-      get isFenced() {
-        return world.isFenced;
+      get isDiverged() {
+        return world.isDiverged;
       },
       status: () => status,
     },
@@ -109,7 +109,7 @@ test('goes on while only some of its join addresses belong to another cluster', 
 
 test('ends when it is fenced', async () => {
   const { clock, world } = startReplica();
-  world.isFenced = true;
+  world.isDiverged = true;
   await clock.advance(1000);
   expect(world.ended).toEqual(["this replica's state has diverged from the cluster"]);
 });

@@ -78,7 +78,7 @@ it('does not transfer leadership to a diverged voter (H-2)', () => {
     cluster.act(number, (core, now) => core.onStateHash({ index: asLogIndex(1), hash }, now));
   }
   run(cluster, 300);
-  expect(cluster.coreOf(first).isFenced).toBe(true);
+  expect(cluster.coreOf(first).isDiverged).toBe(true);
   expect(cluster.transfer(leader.number, undefined)).toEqual({
     kind: 'begun',
     target: idOf(second),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
 import { Divergence } from '../../../raft/core/health/divergence.ts';
-import { untilFenced } from '../../../raft/snapshot/shared-state.ts';
+import { untilDiverged } from '../../../raft/snapshot/shared-state.ts';
 import { chunkOf } from '../../support/raft/list-machine.ts';
 import { alone, other, startNode, third } from '../../support/raft/lone-node.ts';
 import { snapshotMeta, sourceOf } from '../../support/raft/snapshot-fixtures.ts';
@@ -52,10 +52,10 @@ it('shares only a state that is new enough, and none once it has stopped', async
 });
 
 it('stops sending when the sender is fenced', async () => {
-  const node = { isFenced: false };
-  const source = untilFenced(sourceOf(['a', 'b']), node);
+  const node = { isDiverged: false };
+  const source = untilDiverged(sourceOf(['a', 'b']), node);
   expect(await source.read(0)).toEqual(chunkOf(0, 'a'));
-  node.isFenced = true;
+  node.isDiverged = true;
   await expect(source.read(1)).rejects.toMatchObject({ code: 'DIVERGED' });
 });
 

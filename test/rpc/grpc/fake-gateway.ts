@@ -20,7 +20,7 @@ export class FakeGateway implements Gateway {
   readonly entries = new Map<string, StoredEntry & { readonly key: Uint8Array }>();
   readonly writes: ClientCommand[] = [];
   leads = true;
-  isFenced = false;
+  isDiverged = false;
   lacksState = false;
   /** Whether each coming read permit is confirmed. The last value repeats. */
   permits: boolean[] = [true];

@@ -219,7 +219,7 @@ test('a long list ends when its node is found to have diverged (rule H-2)', asyn
     defaultAccess,
   );
   expect((await messages.next()).done).toBe(false);
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   await expect(messages.next()).rejects.toThrow(DivergedError);
 });
 

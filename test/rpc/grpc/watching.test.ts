@@ -152,7 +152,7 @@ test('a node that has diverged ends its watches', async () => {
   using client = new RawClient(server.port);
   const { response, message } = openWatch(client);
   await message();
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   hub.onDiverged();
   expect((await response).detail?.code).toBe('DIVERGED');
 });

@@ -340,7 +340,7 @@ describe('on a real node', () => {
 
 test('a fenced node never serves its state', async () => {
   gateway.put(keyOf('a'), bytesValue('secret'));
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   gateway.leads = false;
   gateway.permits = [false];
   gateway.onBarrier = async () => await Promise.reject(new DivergedError());

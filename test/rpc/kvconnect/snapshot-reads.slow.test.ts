@@ -109,7 +109,7 @@ test('a response is aborted when the node is fenced', async () => {
   const stream = await streamed();
   await stream.next();
   await stream.next();
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   await expect(stream.next()).rejects.toThrow(DivergedError);
   expect(gateway.openViews).toBe(0);
   await expect(response(everything)).rejects.toThrow(DivergedError);

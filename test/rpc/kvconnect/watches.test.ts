@@ -393,7 +393,7 @@ describe('a watch', () => {
     const { chunks, ended, drain } = await start(watchOf(a));
     void drain();
     await clock.run();
-    gateway.isFenced = true;
+    gateway.isDiverged = true;
     watches.push(entry('wrong'));
     await clock.run();
     expect(ended.isEnded).toBe(true);

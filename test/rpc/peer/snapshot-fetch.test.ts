@@ -5,7 +5,7 @@ import { asLogIndex, asTerm } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { PeerProtocolError } from '../../../api/index.ts';
 import type { SnapshotSource } from '../../../raft/index.ts';
-import { untilFenced } from '../../../raft/snapshot/shared-state.ts';
+import { untilDiverged } from '../../../raft/snapshot/shared-state.ts';
 import { fetchSnapshot, SnapshotSharing } from '../../../rpc/index.ts';
 import {
   decodeReplicaReport,
@@ -90,7 +90,7 @@ test('a member that lags declines', async () => {
 });
 
 test('a transfer that the member cannot continue fails', async () => {
-  const { fetch } = await startMember(untilFenced(sourceOf(texts), { isFenced: true }));
+  const { fetch } = await startMember(untilDiverged(sourceOf(texts), { isDiverged: true }));
   expect(await fetch(70)).toMatchObject({ kind: 'failed', snapshot: { isWhole: false } });
 });
 
@@ -131,7 +131,7 @@ test('the member learns that the replica rejects its files (S-16)', async () => 
   onTestFinished(() => write.mockRestore());
   const [source, onRejected] = [sourceOf(texts), vi.fn<(reason: string) => void>()];
   const files = { ...source, meta: { ...source.meta, isFiles: true }, onRejected };
-  const { fetch } = await startMember(untilFenced(files, { isFenced: false }));
+  const { fetch } = await startMember(untilDiverged(files, { isDiverged: false }));
   expect(await fetch(70)).toMatchObject({ kind: 'failed' });
   expect(onRejected.mock.calls).toEqual([['damaged']]);
 });

@@ -48,7 +48,7 @@ function makeGateway(readObstacle?: string) {
     whenAppliedUnder: () => undefined,
     requestRead: (settle) => readers.push(settle),
     holds: () => true,
-    get isFenced() {
+    get isDiverged() {
       return fence.isUp;
     },
     lacksState: false,

@@ -140,7 +140,7 @@ export class LeaseHolder {
       },
       holds: ({ kind }) => kind === 'readIndex' || this.isConfirmed,
       ageMs: () => undefined,
-      isFenced: false,
+      isDiverged: false,
       lacksState: false,
       fullDisks: [],
       leadership: () => ({ role: 'follower', term: asTerm(1), leader: undefined }),

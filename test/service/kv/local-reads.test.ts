@@ -50,7 +50,7 @@ describe('a node that has diverged (H-2)', () => {
     'serves nothing, whatever its age: %#',
     (consistency) => {
       gateway.age = 0;
-      gateway.isFenced = true;
+      gateway.isDiverged = true;
       expect(() => run(consistency)).toThrow(DivergedError);
     },
   );

@@ -38,7 +38,7 @@ async function setUp(options: Parameters<typeof openMachine>[2] = {}) {
   };
   const gateway = {
     state: readsOf(machine),
-    isFenced: false,
+    isDiverged: false,
     lacksState: false,
     reads,
   };
@@ -257,10 +257,10 @@ describe('a reader ends', () => {
     await wrong.next();
     await stopped.next();
     const failing = wrong.next();
-    gateway.isFenced = true;
+    gateway.isDiverged = true;
     hub.onDiverged();
     await expect(failing).rejects.toThrow(DivergedError);
-    gateway.isFenced = false;
+    gateway.isDiverged = false;
     hub.stop();
     await clock.run();
     expect(hub.readerCount).toBeLessThan(2);

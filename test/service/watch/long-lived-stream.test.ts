@@ -69,7 +69,7 @@ function setUp(
   const clock = new ManualClock();
   const watch = new FakeSource();
   const gateway = {
-    isFenced: false,
+    isDiverged: false,
     readBarrier: async ({ deadline }: { readonly deadline: MonotonicMs }) => {
       await barrier?.(deadline);
       return confirmed;
@@ -264,7 +264,7 @@ test('a state is not sent if the node diverged after it was read', async () => {
   watch.put(1);
   await read();
   watch.put(2);
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   await read();
   expect(received).toEqual([1, expect.any(DivergedError)]);
   expect(watch.isFinished).toBe(true);
@@ -299,14 +299,14 @@ test('a diverged node sends no keepalive', async () => {
   await read();
   void read();
   await clock.run();
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   await clock.advance(5000);
   expect(received).toEqual([1, expect.any(DivergedError)]);
 });
 
 test('a write that stalls for 30 s ends the stream, regardless of the silence before it', async () => {
   const clock = new ManualClock();
-  const gateway = { isFenced: false, readBarrier: async () => await Promise.resolve(confirmed) };
+  const gateway = { isDiverged: false, readBarrier: async () => await Promise.resolve(confirmed) };
   const watch = new FakeSource();
   const written: (() => void)[] = [];
   const ends: unknown[] = [];

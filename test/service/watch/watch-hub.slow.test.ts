@@ -50,7 +50,7 @@ async function setUp() {
   const { watchedKeys } = machine;
   const gateway = {
     state: readsOf(machine),
-    isFenced: false,
+    isDiverged: false,
     lacksState: false,
     reads: {
       add: vi.fn<ClientReads['add']>(),
@@ -196,7 +196,7 @@ test('a node that has diverged ends its watches and opens none', async () => {
   await settled(states.next());
   const next = settled(states.next().catch((error: unknown) => error));
   hub.onDiverged();
-  gateway.isFenced = true;
+  gateway.isDiverged = true;
   hub.onDiverged();
   expect(await next).toBeInstanceOf(DivergedError);
   await expect(settled(open([a]).states.next())).rejects.toThrow(DivergedError);

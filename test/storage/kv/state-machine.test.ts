@@ -163,8 +163,8 @@ describe('a checkpoint', () => {
   });
 });
 
-describe('a fence (H-2)', () => {
-  const fence = {
+describe('a mismatch (H-2)', () => {
+  const mismatch = {
     index: asLogIndex(256),
     hash: 'a'.repeat(16),
     quorumHash: 'b'.repeat(16),
@@ -174,13 +174,15 @@ describe('a fence (H-2)', () => {
     const contents = makeContents();
     const machine = await openMachine(new MemoryEngine(contents), immediateClock);
     machine.apply([setEntry(1, 'a', 1)]);
-    machine.storeFence(fence);
+    machine.storeMismatch(mismatch);
     await machine.close();
     const reopened = await openMachine(new MemoryEngine(contents), immediateClock);
-    expect([reopened.fence, valueOf(reopened, 'a')]).toEqual([fence, '01']);
-    reopened.storeFence({ ...fence, index: asLogIndex(512) });
+    expect([reopened.mismatch, valueOf(reopened, 'a')]).toEqual([mismatch, '01']);
+    reopened.storeMismatch({ ...mismatch, index: asLogIndex(512) });
     await reopened.close();
-    expect((await openMachine(new MemoryEngine(contents), immediateClock)).fence).toEqual(fence);
+    expect((await openMachine(new MemoryEngine(contents), immediateClock)).mismatch).toEqual(
+      mismatch,
+    );
   });
 
   test('is written between checkpoints (D-4)', async () => {
@@ -188,15 +190,15 @@ describe('a fence (H-2)', () => {
     const machine = await openMachine(engine, immediateClock);
     machine.apply([setEntry(1, 'a', 1)]);
     const first = machine.checkpoint();
-    machine.storeFence(fence);
+    machine.storeMismatch(mismatch);
     machine.apply([setEntry(2, 'a', 2)]);
     engine.release();
     await first;
-    expect([machine.durableIndex, machine.fence]).toEqual([1, undefined]);
+    expect([machine.durableIndex, machine.mismatch]).toEqual([1, undefined]);
     const second = machine.checkpoint();
     engine.release();
     await machine.whenDrained();
-    expect([machine.durableIndex, machine.fence]).toEqual([1, fence]);
+    expect([machine.durableIndex, machine.mismatch]).toEqual([1, mismatch]);
     engine.release();
     await second;
     expect(machine.durableIndex).toBe(2);
@@ -212,7 +214,7 @@ describe('a fence (H-2)', () => {
       logger: silentLogger,
       onFatal: (error) => failures.push(error),
     });
-    machine.storeFence(fence);
+    machine.storeMismatch(mismatch);
     engine.release(new IoError('injected', { path: '/state' }));
     await machine.whenDrained();
     expect(failures).toHaveLength(1);

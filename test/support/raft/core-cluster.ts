@@ -6,7 +6,7 @@ import { asLogIndex, asMonotonicMs, asNodeId, asTerm, asWallMs } from '../../../
 import type { LogIndex, MonotonicMs, NodeId, WallMs } from '../../../base/brand.ts';
 import type { Random } from '../../../base/random.ts';
 import { defaultCoreConfig } from '../../../raft/core/config.ts';
-import type { Fence } from '../../../base/node-state.ts';
+import type { HashMismatch } from '../../../base/node-state.ts';
 import type { CoreConfig } from '../../../raft/core/config.ts';
 import { RaftCore } from '../../../raft/core/core.ts';
 import type {
@@ -103,8 +103,8 @@ export class CoreNode {
   handedOut: Entry[] = [];
   /** Survives a crash, like a real state machine's checkpoint. */
   lastApplied: LogIndex = asLogIndex(1);
-  /** The fence that the state machine persists until it is replaced. */
-  fence: Fence | undefined;
+  /** The mismatch that the state machine persists until it is replaced. */
+  mismatch: HashMismatch | undefined;
   isPaused = false;
   /** While set, inputs accumulate and no `Ready` is taken. */
   isInTurn = false;
@@ -228,7 +228,7 @@ export class CoreCluster {
         ),
         memberships: membershipsOf(node.disk),
         lastApplied: node.lastApplied,
-        fence: node.fence,
+        mismatch: node.mismatch,
       },
       { random: this.#random(number), checksum: entryChecksum },
       this.localTime(node),
@@ -370,7 +370,7 @@ export class CoreCluster {
     }
     node.handedOut = [];
     node.lastApplied = last.index;
-    node.fence = undefined;
+    node.mismatch = undefined;
     core.onSnapshotInstalled({ ...snapshot, isLogKept }, this.localTime(node));
     this.pump(node);
   }
@@ -417,7 +417,7 @@ export class CoreCluster {
         this.#observe({ kind: 'snapshotWanted', node: node.number, peer: numberOf(peer) });
       }
       for (const event of events) {
-        if (event.kind === 'diverged' && event.node === node.id) node.fence = event;
+        if (event.kind === 'diverged' && event.node === node.id) node.mismatch = event;
         this.#observe({ kind: 'event', node: node.number, event });
       }
       for (const result of reads) this.#observe({ kind: 'read', node: node.number, result });

@@ -282,8 +282,8 @@ export const membershipScriptMutants: readonly ScriptMutant[] = [
   {
     rule: 'E-16: a node with a stalled disk takes over',
     file: 'election/election.ts',
-    find: `if (this.#isStalled || apply.isBlocked || divergence.isFenced) return false;`,
-    replace: `if (apply.isBlocked || divergence.isFenced) return false;`,
+    find: `if (this.#isStalled || apply.isBlocked || divergence.isDiverged) return false;`,
+    replace: `if (apply.isBlocked || divergence.isDiverged) return false;`,
     script: 'stalled-disk-ignores-timeout-now',
   },
 ];

@@ -192,7 +192,7 @@ export const readLeaseScriptMutants: readonly ScriptMutant[] = [
   {
     rule: 'H-2: a diverged node keeps its read lease',
     file: 'reads/holder.ts',
-    find: ` && !divergence.isFenced`,
+    find: ` && !divergence.isDiverged`,
     replace: ``,
     script: 'read-lease-of-a-fenced-holder',
   },

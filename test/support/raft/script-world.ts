@@ -145,7 +145,7 @@ export class ScriptWorld {
       this.#each(numbers, (node) => {
         if (node.isUp) throw new Error('cannot change the state of a running node');
         node.lastApplied = asLogIndex(0);
-        node.fence = undefined;
+        node.mismatch = undefined;
       }),
     'lose-snapshot': (words) =>
       this.#eachLink(words.text(0), (from, to) =>

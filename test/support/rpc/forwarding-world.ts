@@ -130,7 +130,7 @@ function makeGateway(node: Partial<GatewayNode>, deps: Partial<GatewayDeps>): Re
   const all = { isRemoved: () => false, ...deps } as GatewayDeps;
   const gateway = new RequestGateway({ nodeId: follower, incarnation: 1 }, all);
   gateway.attach({
-    isFenced: false,
+    isDiverged: false,
     fullDisks: [],
     leadership: () => ({ role: 'leader' }),
     ...node,

@@ -65,7 +65,7 @@ export async function openGroups(): Promise<Groups> {
   owner.apply({ kind: 'revokeToken', id: tokenOf(9, 0).id });
   const setting = { target: '/backups', everyMs: 60_000, keepMs: 60_000, recipients: [] };
   owner.apply({ kind: 'setBackup', setting });
-  owner.machine.storeFence({ index: asLogIndex(1), hash: 'a', quorumHash: 'b' });
+  owner.machine.storeMismatch({ index: asLogIndex(1), hash: 'a', quorumHash: 'b' });
   const groups = [0, 1].map((number) => ({ number, revision: 1, name: `g${number + 1}` }));
   change(first, { enlist: { number: 0, groups } });
   change(owner, { enlist: { number: 1, groups } });

@@ -1,6 +1,6 @@
 /**
  * The progress of an import: an entry in the target, which every commit checks and replaces. So the marker is exact
- * after any crash, a commit can be resent, and a later run fences off an earlier one.
+ * after any crash, a commit can be resent, and a later run makes an earlier run's commits fail.
  */
 import { createHash } from 'node:crypto';
 import { toObject } from '../../../base/realms.ts';

@@ -23,10 +23,10 @@ test('a node with a persisted fence starts fenced', () => {
   const events: CoreEvent[] = [];
   const fence = { ...at(1, 'a'), quorumHash: 'b' };
   const divergence = new Divergence(one, events, fence);
-  expect(divergence.isFenced).toBe(true);
+  expect(divergence.isDiverged).toBe(true);
   expect(events).toEqual([{ kind: 'diverged', node: one, ...fence }]);
   divergence.onStateReplaced();
-  expect(divergence.isFenced).toBe(false);
+  expect(divergence.isDiverged).toBe(false);
 });
 
 describe('the leader', () => {
@@ -47,9 +47,9 @@ describe('the leader', () => {
     const { divergence, events } = make();
     divergence.onReport(one, at(1, 'a'), sets);
     divergence.onReport(two, at(1, 'b'), sets);
-    expect(divergence.isFenced).toBe(false);
+    expect(divergence.isDiverged).toBe(false);
     divergence.onReport(three, at(1, 'b'), sets);
-    expect(divergence.isFenced).toBe(true);
+    expect(divergence.isDiverged).toBe(true);
     expect(divergence.status.fence).toEqual({ ...at(1, 'a'), quorumHash: 'b' });
     expect(events).toHaveLength(1);
   });
@@ -70,9 +70,9 @@ describe('the leader', () => {
     divergence.onReport(three, at(1, 'b'), sets);
     // Applied as a follower, which compares nothing; now it leads again.
     divergence.onOwnHash(at(1, 'a'));
-    expect(divergence.isFenced).toBe(false);
+    expect(divergence.isDiverged).toBe(false);
     divergence.onReport(two, at(1, 'b'), sets);
-    expect(divergence.isFenced).toBe(true);
+    expect(divergence.isDiverged).toBe(true);
   });
 
   test('compares a learner but does not count it toward the quorum', () => {
@@ -83,7 +83,7 @@ describe('the leader', () => {
     divergence.onReport(two, at(1, 'a'), sets);
     divergence.onReport(three, at(1, 'a'), sets);
     expect(divergence.noticeFor(four)).toEqual(at(1, 'a'));
-    expect(divergence.isFenced).toBe(true);
+    expect(divergence.isDiverged).toBe(true);
   });
 
   test('needs both halves of a joint membership (M-5)', () => {
@@ -104,7 +104,7 @@ describe('the leader', () => {
     divergence.onReport(three, at(1, 'c'), sets);
     divergence.onReport(three, at(1, 'c'), sets);
     expect(events.map(({ kind }) => kind)).toEqual(['stateDisputed']);
-    expect(divergence.isFenced).toBe(false);
+    expect(divergence.isDiverged).toBe(false);
   });
 
   test('reports a dispute when two voters differ and the third is silent (H-3)', () => {
@@ -186,7 +186,7 @@ describe('a node that receives a notice', () => {
     divergence.onOwnHash(at(1, 'a'));
     divergence.onNotice(at(1, 'a'));
     divergence.onNotice(at(9, 'b'));
-    expect(divergence.isFenced).toBe(false);
+    expect(divergence.isDiverged).toBe(false);
   });
 
   test('lifts the fence when its state is replaced (S-12)', () => {
@@ -194,8 +194,8 @@ describe('a node that receives a notice', () => {
     divergence.onOwnHash(at(1, 'a'));
     divergence.onNotice(at(1, 'b'));
     divergence.onStateReplaced();
-    expect([divergence.isFenced, divergence.report]).toEqual([false, undefined]);
+    expect([divergence.isDiverged, divergence.report]).toEqual([false, undefined]);
     divergence.onNotice(at(1, 'b'));
-    expect(divergence.isFenced).toBe(false);
+    expect(divergence.isDiverged).toBe(false);
   });
 });

@@ -116,7 +116,7 @@ test('it holds the checkpoint in progress through writes, compactions and collec
   const { machine, engine, path } = await openSender();
   const expected = await entriesOf(machine);
   await engine.collect(1);
-  machine.storeFence({ index: asLogIndex(1), hash: '0'.repeat(16), quorumHash: '1'.repeat(16) });
+  machine.storeMismatch({ index: asLogIndex(1), hash: '0'.repeat(16), quorumHash: '1'.repeat(16) });
   await machine.whenDrained();
   const first = machine.checkpoint();
   set(machine, 'large', 'too late');

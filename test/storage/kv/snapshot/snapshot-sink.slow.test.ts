@@ -122,16 +122,20 @@ describe('a received snapshot', () => {
     expect((await openReceiver(disk)).installedSnapshot).toEqual(metaOf(sender));
   });
 
-  test('clears the fence of the previous state (H-2)', async () => {
+  test('clears the mismatch of the previous state (H-2)', async () => {
     const { machine: sender, chunks } = await makeSender();
     const receiver = await openReceiver();
     applyUpTo(receiver, 20);
-    receiver.storeFence({ index: asLogIndex(1), hash: 'a'.repeat(16), quorumHash: 'b'.repeat(16) });
+    receiver.storeMismatch({
+      index: asLogIndex(1),
+      hash: 'a'.repeat(16),
+      quorumHash: 'b'.repeat(16),
+    });
     const sink = await receiver.receiveSnapshot(metaOf(sender));
     await receive(sink, chunks);
-    expect(receiver.fence).toBeDefined();
+    expect(receiver.mismatch).toBeDefined();
     await sink.install();
-    expect(receiver.fence).toBeUndefined();
+    expect(receiver.mismatch).toBeUndefined();
     await receiver.close();
   });
 

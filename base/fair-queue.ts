@@ -1,6 +1,6 @@
 /**
- * Queued work of several owners, such as databases. Owners take turns, and each one's items run in FIFO order. The users
- * of an owner together have one more turn, so their number delays neither the backend nor another owner (U-4).
+ * Queued work of several owners, such as databases. Owners are served round-robin, and each one's items in FIFO order. The
+ * users of an owner together have one more lane, so their number delays neither the backend nor another owner (U-4).
  */
 
 /** An owner yields to the next after this part of a run. Less would break up items that share work. */
@@ -23,7 +23,7 @@ export function newLane<Item>(user: string | undefined): Lane<Item> {
   return user === undefined ? new Set<Item>() : new UsersLane<Item>();
 }
 
-/** Yields one item of each user in turn. */
+/** Yields one item of each user, round-robin. */
 class UsersLane<Item> implements Lane<Item> {
   readonly #users = new Map<Item, string>();
   /** The next user comes first. Has no empty queues. */
@@ -64,7 +64,7 @@ class UsersLane<Item> implements Lane<Item> {
   }
 }
 
-export class Turns<Item> {
+export class FairQueue<Item> {
   /** The next owner comes first. Has no empty queues, except during `run`. */
   readonly #queues = new Map<number, Lane<Item>>();
 
