@@ -1,13 +1,17 @@
 /** Formats quantities and words for people. */
 
 /** `1 entry`, `1200 entries` */
-export function countOf(count: number, noun: string, plural = `${noun}s`): string {
+export function countOf(count: number, noun: string, plural = pluralOf(noun)): string {
   return `${count} ${count === 1 ? noun : plural}`;
 }
 
 /** `1 entry`, `1,200 entries` */
-export function longCountOf(count: number, noun: string, plural = `${noun}s`): string {
+export function longCountOf(count: number, noun: string, plural = pluralOf(noun)): string {
   return `${count.toLocaleString('en-US')} ${count === 1 ? noun : plural}`;
+}
+
+function pluralOf(noun: string): string {
+  return `${noun.replace(/(?<![aeiou])y$/, 'ie')}s`;
 }
 
 /** Returns ISO 8601, or the milliseconds for a time beyond the range of `Date`. */

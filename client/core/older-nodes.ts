@@ -35,7 +35,10 @@ export class OlderNodes {
   }
 }
 
-function explainOlderNode(cause: KvorumCallError | undefined, what: string): KvorumCallError {
+export function explainOlderNode(
+  cause: KvorumCallError | undefined,
+  what: string,
+): KvorumCallError {
   const endpoint = cause?.endpoint ?? '';
   return notApplied(
     'UPGRADE_REQUIRED',
@@ -97,23 +100,6 @@ export function explainUnknownMutation(error: KvorumCallError): KvorumCallError 
 }
 
 export const checkTransaction = 'check the lists of a transaction, or more than 100 of its keys';
-
-/** For a commit whose keys the client has validated. A range check has an empty key. Returns any other error unchanged. */
-export function explainRefusedChecks(error: unknown): unknown {
-  const isOlder = error instanceof KvorumCallError && lacksFeature(error, 'transactionChecks');
-  return isOlder ? explainOlderNode(error, checkTransaction) : error;
-}
-
-/** Returns true if a node, its group or the cluster's version is too old for a view or a count check. */
-export function lacksViewsOrCounts(error: unknown): boolean {
-  if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
-  const { code } = error;
-  return (
-    code === 'UPGRADE_REQUIRED' ||
-    lacksFeature(error, 'views') ||
-    lacksFeature(error, 'transactionChecks')
-  );
-}
 
 /** For a commit that names a predecessor, in a check with an empty key. */
 export function lacksPredecessors(error: KvorumCallError): boolean {

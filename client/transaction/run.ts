@@ -5,7 +5,7 @@ import type { Timer } from '../../base/clock.ts';
 import { nextTurn } from '../../base/waits.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError } from '../core/errors.ts';
-import { explainRefusedChecks, lacksViewsOrCounts } from '../core/older-nodes.ts';
+import { explainRefusedChecks, lacksViewsOrCounts } from './older-checks.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { report } from '../internal/arguments.ts';
 import type { Calls } from '../internal/calls.ts';

@@ -3,7 +3,7 @@ import { viewIdleMsMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { lacksViewsOrCounts } from '../core/older-nodes.ts';
+import { lacksViewsOrCounts } from './older-checks.ts';
 import type { Calls } from '../internal/calls.ts';
 import { inView, type ViewedOptions } from '../internal/reads.ts';
 import { unordered } from '../order/held-keys.ts';

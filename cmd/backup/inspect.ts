@@ -85,9 +85,7 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
         { kind: 'end' },
       );
       const items =
-        header.kind === 'full'
-          ? longCountOf(count, 'record')
-          : longCountOf(count, 'entry', 'entries');
+        header.kind === 'full' ? longCountOf(count, 'record') : longCountOf(count, 'entry');
       return {
         text: `${location} is intact: ${archiveToText(header, isEncrypted)}; ${items}, ${formatBytes(progress.bytes)}${replayed}`,
         json: { location, bytes: progress.bytes, count, ...archiveToJson(header, isEncrypted) },

@@ -131,7 +131,7 @@ export async function verifyIndex(context: Context, only: string | undefined): P
       .verify(name, (checked, permille) => {
         if (permille !== undefined) meter.record(permille);
         progress.show(
-          `verifying ${name}: ${entries(checked)}${describeShare(permille, meter.remainingMs(1000))}`,
+          `verifying ${name}: ${countOf(checked, 'entry')}${describeShare(permille, meter.remainingMs(1000))}`,
         );
       })
       .finally(() => progress.clear());
@@ -140,7 +140,7 @@ export async function verifyIndex(context: Context, only: string | undefined): P
   const ok = results.every(({ problems }) => problems.length === 0);
   const lines = results.flatMap(({ name, checked, problems }) =>
     problems.length === 0
-      ? [`${name}: ok, ${entries(checked)} checked`]
+      ? [`${name}: ok, ${countOf(checked, 'entry')} checked`]
       : [`${name} differs from its entries; drop it and create it again:`, ...problems],
   );
   await output.printResult(lines.join('\n') || 'no index is ready', { ok, indexes: results });
@@ -181,7 +181,7 @@ function describeShare(permille: number | undefined, remainingMs: number | undef
 }
 
 function describeBuild({ scanned, permille, remainingMs }: IndexInfo): string {
-  return `${entries(scanned)} read${describeShare(permille, remainingMs)}`;
+  return `${countOf(scanned, 'entry')} read${describeShare(permille, remainingMs)}`;
 }
 
 function describeState(index: IndexInfo): string {
@@ -204,8 +204,4 @@ function toJson({ name, prefix, failedKeys, readsBuffers, where, ...others }: In
 
 function pathOf(key: Uint8Array): string {
   return formatKey(decodeStoredKey(key));
-}
-
-function entries(count: number): string {
-  return countOf(count, 'entry', 'entries');
 }

@@ -55,7 +55,7 @@ export async function kvDelete(
   const { entries } = await context.client.read(encoded, { consistency: 'strong' });
   const found = entries.filter(({ versionstamp }) => versionstamp !== undefined);
   const count = new Set(found.map(({ key }) => hexOf(key))).size;
-  return await printDryRun(context, `permanently delete ${entriesOf(count)}`, count);
+  return await printDryRun(context, `permanently delete ${countOf(count, 'entry')}`, count);
 }
 
 export async function kvDeleteRange(
@@ -75,12 +75,12 @@ export async function kvDeleteRange(
   } as const;
   if (dryRun) {
     const count = await countEntries(client, request);
-    return await printDryRun(context, preview(entriesOf(count)), count);
+    return await printDryRun(context, preview(countOf(count, 'entry')), count);
   }
   if (!yes) {
     const limit = promptCountMax + 1;
     const count = io.stdinIsTerminal ? await countEntries(client, { ...request, limit }) : 0;
-    const what = count < limit ? entriesOf(count) : `more than ${promptCountMax} entries`;
+    const what = count < limit ? countOf(count, 'entry') : `more than ${promptCountMax} entries`;
     const effect = `permanently deletes the entries ${describeRange(range)}`;
     await requireConfirmation(io, { preview: preview(what), effect });
   }
@@ -245,10 +245,6 @@ function toBound(text: string | undefined, type: OperandType): Uint8Array {
     throw new UsageError('min and max of a sum need a valueType of number or bigint');
   }
   return encodeOperand(text, type).bytes;
-}
-
-function entriesOf(count: number): string {
-  return countOf(count, 'entry', 'entries');
 }
 
 async function printDryRun(context: Context, preview: string, count: number): Promise<ExitCode> {

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import type { Clock } from '../../base/clock.ts';
 import { choiceOption } from '../common/choice-option.ts';
+import { collect } from '../common/collect.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { withHostDefaults } from '../common/host-defaults.ts';
 import {
@@ -101,8 +102,4 @@ export function transferCommands(deps: {
       )
       .option('--source-wait <time>', 'how long to wait for a URL that fails (default: no limit)'),
   );
-}
-
-function collect(value: string, earlier: readonly string[] = []): readonly string[] {
-  return [...earlier, value];
 }

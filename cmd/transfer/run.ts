@@ -127,6 +127,6 @@ export class TransferRun {
 type Counts = { readonly entries: number; readonly messages: number };
 
 export function describeCounts({ entries, messages }: Counts): string {
-  const text = countOf(entries, 'entry', 'entries');
+  const text = countOf(entries, 'entry');
   return messages === 0 ? text : `${text} and ${countOf(messages, 'message')}`;
 }

@@ -2,7 +2,7 @@
  * Consumes a queue with unary calls, for a channel without bidirectional streams. Each `Poll` states the whole
  * subscription, so a load balancer may send each call to another node.
  */
-import { nextTurn, Wakeup } from '../../../base/waits.ts';
+import { nextTurn, within } from '../../../base/waits.ts';
 import { type Method } from '../../../api/methods.ts';
 import { queueMethods } from '../../../api/queue-methods.ts';
 import { pollSilenceMsMax } from '../../../api/queue-limits.ts';
@@ -23,14 +23,13 @@ export class PollCall implements ConsumerCall {
   readonly #givenBack: Uint8Array[] = [];
   /** Called when the poll in flight has returned; undefined if there is none. */
   #afterPoll: (() => void)[] | undefined;
-  readonly #wakeup: Wakeup;
+  #wake: (() => void) | undefined;
   #hasEnded = false;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(channel: ClientChannel, deps: ListenCallDeps & ConsumerHandlers) {
     this.#channel = channel;
     this.#deps = deps;
-    this.#wakeup = new Wakeup(deps.clock);
   }
 
   async run(): Promise<void> {
@@ -44,7 +43,7 @@ export class PollCall implements ConsumerCall {
 
   /** The next poll asks the subscription how many are wanted. */
   want(): void {
-    this.#wakeup.wake();
+    this.#wake?.();
   }
 
   stopDeliveries(): Promise<void> {
@@ -56,7 +55,7 @@ export class PollCall implements ConsumerCall {
 
   giveBack(delivery: Uint8Array): void {
     this.#givenBack.push(delivery);
-    this.#wakeup.wake();
+    this.#wake?.();
   }
 
   async settle(settle: ISettle): Promise<boolean> {
@@ -65,14 +64,14 @@ export class PollCall implements ConsumerCall {
       return true;
     } catch (error) {
       this.#failure ??= { error };
-      this.#wakeup.wake();
+      this.#wake?.();
       return false;
     }
   }
 
   end(): void {
     this.#hasEnded = true;
-    this.#wakeup.wake();
+    this.#wake?.();
   }
 
   /** Returns how many messages it asked for; undefined if it set no limit. */
@@ -98,7 +97,8 @@ export class PollCall implements ConsumerCall {
     await nextTurn(clock);
     const isDue = this.#hasEnded || this.#givenBack.length > 0 || this.#failure !== undefined;
     if (ms === 0 || isDue || subscription().wanted !== 0) return;
-    await this.#wakeup.wait(ms);
+    // Not a `Wakeup`, which would join the first download of `kvorum-web/lazy`.
+    await within(clock, ms, new Promise<void>((resolve) => (this.#wake = resolve)));
   }
 
   async #call<Request, Response>(

@@ -107,7 +107,7 @@ function describe(
 ): Pick<Outcome, 'what' | 'next'> {
   const { from, entries, keepsOld, hasQuota } = done;
   const parts = [
-    ...(entries === undefined ? [] : [longCountOf(entries, 'entry', 'entries')]),
+    ...(entries === undefined ? [] : [longCountOf(entries, 'entry')]),
     ...(hasQuota ? ['its quota'] : []),
   ];
   const details =

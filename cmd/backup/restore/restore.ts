@@ -303,7 +303,7 @@ async function report(
   ];
   if (overdue > 0)
     lines.push(
-      `${longCountOf(overdue, 'entry', 'entries')} will expire at once: the deadline has passed since; see --expiries`,
+      `${longCountOf(overdue, 'entry')} will expire at once: the deadline has passed since; see --expiries`,
     );
   await output.printResult(lines.join('\n'), {
     ...(isDryRun ? { dryRun: true } : { ok: true }),
