@@ -1,5 +1,6 @@
 /** An adapter's database, which may still be opening or be offline. A call's wait for it counts against the call's time. */
 import { toObject } from '../../base/realms.ts';
+import { within } from '../../base/waits.ts';
 import { notApplied } from '../core/errors.ts';
 import { opensLazily } from '../internal/markers.ts';
 import type { Kv } from '../kv.ts';
@@ -95,19 +96,12 @@ export class Database {
 }
 
 /** The check may wait for a probe, and for longer than the call has. */
-function checkWithin(connection: Kv['connection'], limitMs: number): Promise<void> {
-  if (limitMs === Infinity) return connection.check();
-  return new Promise((resolve, reject) => {
-    const timer = clock.after(limitMs, () => {
-      const { error } = connection;
-      const reason = `the cluster is unavailable, so the call was not sent: ${error?.message ?? 'no response'}`;
-      reject(notApplied('UNREACHABLE', reason, error?.endpoint, error));
-    });
-    connection
-      .check()
-      .finally(() => timer.cancel())
-      .then(resolve, reject);
-  });
+async function checkWithin(connection: Kv['connection'], limitMs: number): Promise<void> {
+  const checked = connection.check().then(() => true);
+  if (await (limitMs === Infinity ? checked : within(clock, limitMs, checked))) return;
+  const { error } = connection;
+  const reason = `the cluster is unavailable, so the call was not sent: ${error?.message ?? 'no response'}`;
+  throw notApplied('UNREACHABLE', reason, error?.endpoint, error);
 }
 
 /** An application that began during an outage must not stay broken. */

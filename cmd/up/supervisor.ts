@@ -12,6 +12,7 @@
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
+import { Wakeup } from '../../base/waits.ts';
 import type { NodePlan, ProcessExit, Routes } from '../../tools/launcher/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 
@@ -65,7 +66,7 @@ export class Supervisor {
   readonly #spawner: NodeSpawner;
   readonly #report: (event: SupervisorEvent) => void;
   #stopping = false;
-  #onAllStopped: (() => void) | undefined;
+  readonly #allStopped: Wakeup;
 
   constructor(
     plans: readonly NodePlan[],
@@ -76,6 +77,7 @@ export class Supervisor {
     },
   ) {
     this.#clock = deps.clock;
+    this.#allStopped = new Wakeup(deps.clock);
     this.#spawner = deps.spawner;
     this.#report = deps.report;
     this.#nodes = plans.map((plan) => ({
@@ -154,13 +156,7 @@ export class Supervisor {
       for (const node of this.#nodes) this.#askToStop(node);
     }
     if (this.#nodes.every(({ process }) => process === undefined)) return;
-    await new Promise<void>((resolve) => {
-      const previous = this.#onAllStopped;
-      this.#onAllStopped = () => {
-        previous?.();
-        resolve();
-      };
-    });
+    await this.#allStopped.wait();
   }
 
   killAll(): void {
@@ -196,7 +192,7 @@ export class Supervisor {
     node.timer?.cancel();
     if (this.#stopping) {
       node.state = 'stopped';
-      if (this.#nodes.every(({ process }) => process === undefined)) this.#onAllStopped?.();
+      if (this.#nodes.every(({ process }) => process === undefined)) this.#allStopped.wake();
       return;
     }
     if (wasKilled) return;
