@@ -1,41 +1,37 @@
-/** Runs the reads and commits of a `Kv`: applies timeouts and signals, and maps failures to Deno KV's errors. */
+/**
+ * Runs the calls of a `Kv` until it closes: applies timeouts and signals, sends commits, and maps failures to Deno KV's
+ * errors. The reads are in reads.ts.
+ */
 import { withWall, type Clock, type TestTime } from '../../base/clock.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Random } from '../../base/random.ts';
 import { builtIn } from '../../base/real-time.ts';
 import { isError } from '../../base/realms.ts';
+import { nextTurn, within } from '../../base/waits.ts';
 import { BadResource, OutcomeUnknownError } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
-import { inTurn, isPlaced, unordered, type Placed } from '../order/held-keys.ts';
+import { heldTicket, isPlaced, type Placed } from '../order/held-keys.ts';
 import type { Holder } from '../order/key-lines.ts';
-import type { Fence, Turn } from '../order/turn.ts';
+import type { Barrier, Ticket } from '../order/ticket.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
 import type { Rivals } from '../transaction/rivals.ts';
 import type { Scope } from './arguments.ts';
 import { Deadline } from './deadline.ts';
+import { Reads } from './reads.ts';
 import type { Send, Sender } from './sender.ts';
-import { badArgument, wrongType, versionstampOf } from './keys.ts';
-import type { KvCallOptions, KvCommitResult, KvReadOptions } from '../types.ts';
-import { retry } from '../core/attempt.ts';
+import { badArgument } from './keys.ts';
+import type { KvCallOptions, KvCommitResult } from '../types.ts';
 import { isControlFlow } from '../core/control-flow.ts';
-import { isTokenRefusal } from '../core/token-use.ts';
 import type { ValueCodec } from './values.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import type {
-  AtomicOutcome,
-  AtomicWrite,
-  ClientCheck,
-  ClientEntry,
-  ClientView,
-  ListPage,
-} from '../core/codec/kv-codec.ts';
+import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
 import { CurrentUser } from '../core/current-user.ts';
-import type { ReadOptions } from '../core/reads.ts';
+import { OlderNodes } from '../core/older-nodes.ts';
 
 export type CallsDeps = {
   readonly client: KvClient;
@@ -60,36 +56,10 @@ export type CallsDeps = {
   readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
 
-/** The server's limit. */
-const keysPerReadMax = 1000;
-/** An interrupted list is not retried with less time left than this. */
-const retryMsMin = 1000;
 /** How long `close` waits for queue consumers, whose handlers may run indefinitely. */
 const consumerDrainMsMax = 10_000;
 
-/** A range of encoded keys. */
-export type RangeRead = {
-  readonly start: Uint8Array;
-  readonly end: Uint8Array;
-  readonly limit?: number | undefined;
-  readonly reverse?: boolean;
-  readonly keysOnly: boolean;
-  readonly countOnly?: boolean;
-  /** An earlier batch of the list has waited for the client's writes. */
-  readonly isContinued?: boolean;
-};
-
-/** The entries of one snapshot, and its versionstamp. */
-type Batch = {
-  readonly entries: readonly ClientEntry[];
-  readonly versionstamp?: Uint8Array | undefined;
-};
-
 export type Committed = AtomicOutcome | KvCommitResult;
-
-/** Marks the options of a read in a transaction's view. */
-export const inView = Symbol('inView');
-export type ViewedOptions = KvReadOptions & Placed & { readonly [inView]?: ClientView };
 
 export class Calls {
   readonly client: KvClient;
@@ -106,11 +76,11 @@ export class Calls {
     commit: Promise<Result>,
   ): Promise<Result> => commit;
   readonly order: CallOrder;
+  readonly reads = new Reads(this);
   readonly callbacks: Callbacks;
   /** Set by the first transaction that lines up. */
   rivals: Rivals | undefined;
-  /** Until this time, transactions use neither views nor count checks, which an older node has refused. */
-  suitsOlderNodesUntil = -Infinity;
+  readonly olderNodes: OlderNodes;
   readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -144,7 +114,8 @@ export class Calls {
     this.random = deps.random;
     const { isolatesRequests = false } = deps;
     this.isolatesRequests = isolatesRequests;
-    this.order = new CallOrder(clock, options.timeoutMs, isolatesRequests);
+    this.olderNodes = new OlderNodes(clock);
+    this.order = new CallOrder(clock, this.olderNodes, options.timeoutMs, isolatesRequests);
     this.connection = deps.connection ?? new Connection(clock);
     this.user = deps.user ?? new CurrentUser(undefined, { clock, timeoutMs: options.timeoutMs });
     this.connection.prober = {
@@ -270,7 +241,7 @@ export class Calls {
     }
     for (const onClose of this.#onClose) onClose();
     // A write that was waiting for a token fails by itself, and knows that it was not sent.
-    if (this.#departure) await new Promise<void>((resolve) => this.clock.soon(resolve));
+    if (this.#departure) await nextTurn(this.clock);
     const inOrder = [...this.#pending.entries()].toSorted(([a], [b]) => a - b);
     for (const [, reject] of inOrder) reject(this.#interruptedError());
     const closed = Promise.resolve(this.sender.pacing?.close()).then(() => this.client.close());
@@ -286,87 +257,37 @@ export class Calls {
 
   async #drainConsumers(): Promise<void> {
     if (this.#consumers.size === 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.clock.after(consumerDrainMsMax, resolve);
-      void Promise.allSettled(this.#consumers).then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await within(this.clock, consumerDrainMsMax, Promise.allSettled(this.#consumers));
   }
 
-  /** Returns one entry per key. Up to 1000 keys with up to 8 MiB of values come from one snapshot. */
-  async get(keys: readonly Uint8Array[], options: KvReadOptions): Promise<readonly ClientEntry[]> {
-    const keyCount = Math.min(keys.length, keysPerReadMax);
-    const place = (turn: Turn): void => {
-      for (const key of keys) this.order.lines.addRead(turn, key);
-    };
-    return await this.#runRead(options, keyCount, place, async (readOptions, deadline) => {
-      const entries: ClientEntry[] = [];
-      for (let from = 0; from < keys.length; from += keysPerReadMax) {
-        const part = keys.slice(from, from + keysPerReadMax);
-        entries.push(...(await this.#getOrSplit(part, readOptions, deadline)));
-      }
-      this.sender.pacing?.onEntries(entries);
-      return entries;
-    });
-  }
-
-  /** Like `get` without options, and batched with the other gets of this tick. */
-  async getOne(key: Uint8Array): Promise<ClientEntry | undefined> {
-    const { gets } = this.sender;
-    if (gets === undefined) return (await this.get([key], {}))[0];
-    this.checkOpen();
-    const turn = this.order.begin();
-    this.order.lines.addRead(turn, key);
-    try {
-      const wholeMs = this.timeoutOf({});
-      let timeoutMs = wholeMs;
-      if (turn.pendingCount > 0) {
-        const deadline = this.deadlineOf({});
-        const leftMs = (): Promise<number> => Promise.resolve(deadline.leftMs);
-        timeoutMs = await this.run(() => this.order.run(turn, deadline, leftMs), undefined);
-      }
-      // A batch has the whole timeout.
-      const batched = timeoutMs > wholeMs / 2 ? gets.add(key) : undefined;
-      const entry =
-        (await batched?.entries)?.[batched?.position ?? 0] ??
-        (await this.get([key], { ...unordered, timeoutMs }))[0];
-      this.order.onProgress(turn);
-      return entry;
-    } finally {
-      this.order.end(turn);
-    }
-  }
-
-  /** Runs `work` once the turn has come (A-12), synchronously if it has. Then ends the turn. */
-  inTurn<T>(turn: Turn, deadline: Deadline, work: () => Promise<T>): Promise<T> {
-    if (turn.pendingCount === 0) return this.endingTurn(turn, work);
+  /** Runs `work` once the ticket is due (A-12), synchronously if it is. Then ends the ticket. */
+  whenDue<T>(ticket: Ticket, deadline: Deadline, work: () => Promise<T>): Promise<T> {
+    if (ticket.pendingCount === 0) return this.endingTicket(ticket, work);
     // Once `work` has begun, only its own commits can say what an abort or a close means for their outcome.
-    const whenDue = (): Promise<void> => this.order.run(turn, deadline, () => Promise.resolve());
-    return this.endingTurn(turn, () => this.run(whenDue, deadline.signal).then(work));
+    const wait = (): Promise<void> => this.order.run(ticket, deadline, () => Promise.resolve());
+    return this.endingTicket(ticket, () => this.run(wait, deadline.signal).then(work));
   }
 
-  /** Ends the turn when `work` has settled. */
-  endingTurn<T>(turn: Turn, work: () => Promise<T>): Promise<T> {
+  /** Ends the ticket when `work` has settled. */
+  endingTicket<T>(ticket: Ticket, work: () => Promise<T>): Promise<T> {
     try {
       const result = work();
       result.then(
-        () => this.order.onSuccess(turn),
-        () => this.order.end(turn),
+        () => this.order.onSuccess(ticket),
+        () => this.order.end(ticket),
       );
       return result;
     } catch (error) {
-      this.order.end(turn);
+      this.order.end(ticket);
       throw error;
     }
   }
 
-  /** Returns one turn for an operation of several requests. Its calls on `keys` must pass the turn in their options. */
-  placeWrites(keys: readonly Uint8Array[], holder: Holder): Turn {
-    const turn = this.order.begin();
-    for (const key of keys) this.order.lines.addWrite(turn, key, holder);
-    return turn;
+  /** Returns one ticket for an operation of several requests. Its calls on `keys` must pass the ticket in their options. */
+  placeWrites(keys: readonly Uint8Array[], holder: Holder): Ticket {
+    const ticket = this.order.begin();
+    for (const key of keys) this.order.lines.addWrite(ticket, key, holder);
+    return ticket;
   }
 
   /** Implements `holdingKeys`. */
@@ -377,121 +298,9 @@ export class Calls {
   ): Promise<T> {
     if (isPlaced(options)) return work(options);
     const deadline = this.deadlineOf(options);
-    const turn = this.placeWrites(keys, 'write');
+    const ticket = this.placeWrites(keys, 'write');
     const { timeoutMs, signal } = options;
-    return this.inTurn(turn, deadline, () => work({ timeoutMs, signal, [inTurn]: turn }));
-  }
-
-  /** Runs a read in its turn, and when the pacer has room. */
-  #runRead<T>(
-    options: KvReadOptions & Placed,
-    keyCount: number | undefined,
-    place: ((turn: Turn) => void) | undefined,
-    read: (readOptions: ReadOptions, deadline: Deadline) => Promise<T>,
-  ): Promise<T> {
-    this.checkOpen();
-    const readOptions = this.readOptionsOf(options);
-    const { consistency = 'strong', signal } = readOptions;
-    const deadline = this.deadlineOf(options);
-    const start = (): Promise<T> => read(readOptions, deadline);
-    const send = (): Promise<T> =>
-      this.sender.pacing?.read(consistency, keyCount, deadline, start) ?? start();
-    if (!place || consistency === 'eventual' || isPlaced(options)) return this.run(send, signal);
-    const turn = this.order.begin();
-    place(turn);
-    return this.endingTurn(turn, () =>
-      this.run(() => this.order.run(turn, deadline, send), signal),
-    );
-  }
-
-  /** Reads the keys in one request, and splits it in half if the response would be too large. */
-  async #getOrSplit(
-    keys: readonly Uint8Array[],
-    readOptions: ReadOptions,
-    deadline: Deadline,
-  ): Promise<readonly ClientEntry[]> {
-    const left = { ...readOptions, timeoutMs: deadline.leftMs };
-    this.checkOpen();
-    try {
-      return await this.client.get(keys, left);
-    } catch (error) {
-      const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
-      if (!isTooLarge || keys.length < 2) throw error;
-    }
-    const half = Math.ceil(keys.length / 2);
-    return [
-      ...(await this.#getOrSplit(keys.slice(0, half), readOptions, deadline)),
-      ...(await this.#getOrSplit(keys.slice(half), readOptions, deadline)),
-    ];
-  }
-
-  /**
-   * Streams a range from one snapshot. If the node fails midway, the read restarts from the beginning, with the total
-   * `empty`, which `add` must not modify.
-   */
-  async read<Total>(
-    range: RangeRead,
-    options: KvReadOptions,
-    empty: Total,
-    add: (total: Total, page: ListPage) => Total,
-  ): Promise<Total> {
-    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn, range);
-    return await this.#runRead(
-      options,
-      undefined,
-      range.isContinued ? undefined : place,
-      async (readOptions, deadline) => {
-        let hasPage = false;
-        const attempt = async (): Promise<Total> => {
-          hasPage = false;
-          let total = empty;
-          const measure = this.sender.pacing?.onRange();
-          const left = { ...readOptions, timeoutMs: deadline.leftMs };
-          for await (const page of this.client.list({ ...readOptions, ...range }, left)) {
-            hasPage = true;
-            measure?.(page.entries);
-            total = add(total, page);
-          }
-          measure?.();
-          return total;
-        };
-        const onFailure = (error: KvorumCallError, backoffMs: number): number => {
-          // The token expired midway. The next attempt renews the token.
-          if (hasPage && this.client.tokens && isTokenRefusal(error) && deadline.leftMs > 0)
-            return 0;
-          const isOver = this.#isClosed || deadline.leftMs - backoffMs < retryMsMin;
-          if (isOver || !error.retryable) throw error;
-          return backoffMs;
-        };
-        return await retry(this.clock, { attempt, onFailure });
-      },
-    );
-  }
-
-  readEntries(range: RangeRead, options: KvReadOptions): Promise<Batch> {
-    return this.read<Batch>(range, options, { entries: [] }, (all, page) => ({
-      entries: all.entries.concat(page.entries),
-      versionstamp: page.readAt.versionstamp,
-    }));
-  }
-
-  /** Opens a view that has this client's earlier writes, or keeps an open view from ending. */
-  async touchView(options: ViewedOptions): Promise<void> {
-    const place = (turn: Turn): void => this.order.lines.addRangeRead(turn);
-    await this.#runRead(options, 0, place, (limits) => this.client.get([], limits));
-  }
-
-  /** Stops at the range's limit. */
-  count(range: Omit<RangeRead, 'keysOnly'>, options: KvReadOptions): Promise<number> {
-    const counted = { ...range, keysOnly: true, countOnly: true };
-    return this.read(counted, options, 0, (sum, page) => sum + (page.count ?? page.entries.length));
-  }
-
-  /** See `CoreClient.validate`. */
-  validate(checks: readonly ClientCheck[], options: KvReadOptions): Promise<readonly number[]> {
-    return this.#runRead(options, undefined, undefined, (limits) =>
-      this.client.validate(checks, limits),
-    );
+    return this.whenDue(ticket, deadline, () => work({ timeoutMs, signal, [heldTicket]: ticket }));
   }
 
   /**
@@ -500,61 +309,61 @@ export class Calls {
    */
   commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
     const deadline = this.deadlineOf(options);
-    const held = options[inTurn];
+    const held = options[heldTicket];
     if (held) return this.whenShown(write.mutations, this.send(write, deadline, held));
     this.checkOpen();
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
-    const turn = this.order.begin();
-    this.order.lines.addCommit(turn, write, readCount);
-    turn.mayFollow = true;
+    const ticket = this.order.begin();
+    this.order.lines.addCommit(ticket, write, readCount);
+    ticket.mayFollow = true;
     // The leader holds these commits back for a while, so their successors would overtake them.
-    turn.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
-    const committed = this.endingTurn(turn, () => this.send(write, deadline, turn));
-    if (readCount > 0) committed.catch(() => this.#fenceAllKeys(write, turn));
+    ticket.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
+    const committed = this.endingTicket(ticket, () => this.send(write, deadline, ticket));
+    if (readCount > 0) committed.catch(() => this.#addBarriers(write, ticket));
     return this.whenShown(write.mutations, committed);
   }
 
-  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the fence too. */
-  #fenceAllKeys(write: AtomicWrite, { fences }: Turn): void {
-    if (fences === undefined) return;
-    const turn = this.order.begin();
-    this.order.lines.addCommit(turn, write, 0);
-    turn.fences = fences;
-    this.order.end(turn);
+  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the barrier too. */
+  #addBarriers(write: AtomicWrite, { barriers }: Ticket): void {
+    if (barriers === undefined) return;
+    const ticket = this.order.begin();
+    this.order.lines.addCommit(ticket, write, 0);
+    ticket.barriers = barriers;
+    this.order.end(ticket);
   }
 
   /** Like `commit`, for a write that has its place. */
-  send(write: AtomicWrite, deadline: Deadline, turn: Turn): Promise<AtomicOutcome> {
+  send(write: AtomicWrite, deadline: Deadline, ticket: Ticket): Promise<AtomicOutcome> {
     const { order } = this;
-    let sent: Fence | undefined;
-    const send: Send = (name, fence, request) => {
-      sent = fence;
+    let sent: Barrier | undefined;
+    const send: Send = (name, barrier, request) => {
+      sent = barrier;
       const outcome = request();
-      order.onSent(turn, name);
+      order.onSent(ticket, name);
       return outcome;
     };
     const attempt = (): Promise<AtomicOutcome> => {
       if (this.#isClosed) return Promise.reject(this.#closedError());
-      const after = order.predecessorsOf(turn);
+      const after = order.predecessorsOf(ticket);
       if (!after) return this.sender.commit(write, deadline, send);
       return this.sender.commit({ after, ...write }, deadline, send).catch((error: unknown) => {
         if (!order.mustRepeat(error)) throw error;
         sent = undefined;
-        return order.repeat(turn, deadline, attempt);
+        return order.repeat(ticket, deadline, attempt);
       });
     };
     const explain = (error: unknown): unknown => {
       const explained =
         (sent ? undefined : this.#departure) ??
         explainCommitFailure(error, sent !== undefined, deadline.signal);
-      turn.hasFailed = true;
+      ticket.hasFailed = true;
       if (sent && explained instanceof OutcomeUnknownError)
-        turn.fences = [...(turn.fences ?? []), sent];
+        ticket.barriers = [...(ticket.barriers ?? []), sent];
       sent = undefined;
       return explained;
     };
-    return this.run(() => order.run(turn, deadline, attempt), deadline.signal, explain);
+    return this.run(() => order.run(ticket, deadline, attempt), deadline.signal, explain);
   }
 
   async renewToken(options: CallOptions): Promise<void> {
@@ -631,25 +440,6 @@ export class Calls {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return Math.min(timeoutMs, timeoutMsMax);
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
-
-  readOptionsOf(options: ViewedOptions): ReadOptions & { readonly timeoutMs: number } {
-    const { consistency, maxStalenessMs, atLeastVersionstamp, monotonic, signal } = options;
-    const timeoutMs = this.timeoutOf(options);
-    return {
-      consistency: checkConsistency(consistency),
-      timeoutMs,
-      excludesTransferTime: options.timeoutMs === undefined,
-      signal,
-      withExpiry: options.withExpiry,
-      withPrimaryKey: options.withPrimaryKey,
-      view: options[inView],
-      ...(typeof monotonic === 'boolean' && { monotonic }),
-      maxStalenessMs,
-      ...(atLeastVersionstamp !== undefined && {
-        atLeastVersionstamp: stampBytes(atLeastVersionstamp),
-      }),
-    };
-  }
 }
 
 /** Maps the failure of a commit to the error that the program sees. */
@@ -669,19 +459,4 @@ function explainCommitFailure(error: unknown, isSent: boolean, signal?: AbortSig
 function reasonOf(signal: AbortSignal | undefined): Error {
   const reason: unknown = signal?.reason;
   return isError(reason) ? reason : new Error('aborted', { cause: reason });
-}
-
-export function stampBytes(text: string): Uint8Array {
-  const bytes = versionstampOf(text);
-  if (bytes === undefined) throw new TypeError('Invalid versionstamp');
-  return bytes;
-}
-
-function checkConsistency(consistency: unknown): 'strong' | 'eventual' {
-  if (consistency === undefined || consistency === null) return 'strong';
-  if (consistency === 'strong' || consistency === 'eventual') return consistency;
-  if (typeof consistency === 'string') {
-    throw new TypeError(`unknown variant \`${consistency}\`, expected \`strong\` or \`eventual\``);
-  }
-  throw wrongType('enum', consistency);
 }

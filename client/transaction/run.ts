@@ -2,9 +2,10 @@
 import { checksMax, turnMsMax } from '../../api/limits.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError } from '../core/errors.ts';
-import { explainRefusedChecks, lacksViewsOrCounts } from '../core/older-nodes.ts';
+import { explainRefusedChecks, lacksViewsOrCounts } from './older-checks.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { report } from '../internal/arguments.ts';
 import type { Calls } from '../internal/calls.ts';
@@ -17,7 +18,7 @@ import { asNotApplied, failedCondition, selfConflictError, timeoutError } from '
 import type { Conflict, Subject } from './failures.ts';
 import { checksOfCommit, rangeOfCheck } from './read-set.ts';
 import { Rivals, type Place } from './rivals.ts';
-import { isViewLost, noteOlderNode } from './view.ts';
+import { isViewLost } from './view.ts';
 
 /** The longest pause, in multiples of the attempt's duration, grows by this factor with each conflict. */
 const backoffFactor = 4;
@@ -119,7 +120,7 @@ export class TransactionRun<T> {
         this.#callbackMs = clock.monotonic() - startedAt;
         result = await this.#conclude(attempt, called);
       } catch (error) {
-        if (isRefusedCount(attempt, error)) noteOlderNode(this.#calls);
+        if (isRefusedCount(attempt, error)) this.#calls.olderNodes.onRefused('viewsAndCounts');
         else if (!isViewLost(error)) throw error;
         continue;
       } finally {
@@ -233,7 +234,7 @@ export class TransactionRun<T> {
     if (pending.size > 0) {
       // The result may hold these promises, and the code that awaits them may go on to write.
       await Promise.allSettled(pending);
-      await new Promise<void>((resolve) => this.#calls.clock.soon(resolve));
+      await nextTurn(this.#calls.clock);
     }
     const { readFailure, lateUse, callback } = attempt;
     if (callback.mistake !== undefined) throw callback.mistake;
@@ -320,7 +321,7 @@ export class TransactionRun<T> {
     const limits = this.#limits ?? {};
     const failedChecks = await this.#untilDeadline(async () => {
       if (checks.length > checksMax || checks.some(rangeOfCheck)) {
-        return await this.#calls.validate(checks, limits);
+        return await this.#calls.reads.validate(checks, limits);
       }
       // Nodes of every release serve a get, and this many values always fit in one response.
       return await attempt.findFailed(checks, false);

@@ -3,22 +3,15 @@ import { viewIdleMsMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { lacksViewsOrCounts, olderNodesMs } from '../core/older-nodes.ts';
-import { inView, type Calls, type ViewedOptions } from '../internal/calls.ts';
+import { lacksViewsOrCounts } from './older-checks.ts';
+import type { Calls } from '../internal/calls.ts';
+import { inView, type ViewedOptions } from '../internal/reads.ts';
 import { unordered } from '../order/held-keys.ts';
 import type { KvCallOptions, KvReadOptions } from '../types.ts';
 
 const keepAliveMs = viewIdleMsMax / 5;
 /** A load balancer may send each try to any node, and only one node has the view. */
 const triesMax = 20;
-
-export function suitsOlderNodes(calls: Calls): boolean {
-  return calls.clock.monotonic() < calls.suitsOlderNodesUntil;
-}
-
-export function noteOlderNode(calls: Calls): void {
-  calls.suitsOlderNodesUntil = calls.clock.monotonic() + olderNodesMs;
-}
 
 export function isViewLost(error: unknown): boolean {
   return error instanceof KvorumCallError && error.code === 'VIEW_NOT_FOUND';
@@ -55,7 +48,7 @@ export class View {
         const isHopeless = !isOlder && this.#handle.isLost === true;
         if (tries < triesMax && !this.#isClosed && !isHopeless) continue;
         if (!isOlder || !(error instanceof KvorumCallError)) throw error;
-        noteOlderNode(this.#calls);
+        this.#calls.olderNodes.onRefused('viewsAndCounts');
         throw Object.assign(error, { code: 'VIEW_NOT_FOUND' });
       }
     }
@@ -72,11 +65,11 @@ export class View {
 
   async #open(): Promise<void> {
     try {
-      await this.#calls.touchView({ ...this.#limits, [inView]: this.#handle });
+      await this.#calls.reads.touchView({ ...this.#limits, [inView]: this.#handle });
       this.#keepAlive();
     } catch (error) {
       if (!lacksViewsOrCounts(error)) throw error;
-      noteOlderNode(this.#calls);
+      this.#calls.olderNodes.onRefused('viewsAndCounts');
     }
   }
 
@@ -84,7 +77,7 @@ export class View {
     if (this.#isClosed) return;
     this.#timer = this.#calls.clock.after(keepAliveMs, () => {
       // The next read reports a view that is lost.
-      this.read({}, (options) => this.#calls.touchView(options)).then(
+      this.read({}, (options) => this.#calls.reads.touchView(options)).then(
         () => this.#keepAlive(),
         (error: unknown) => {
           if (!isViewLost(error) && !this.#calls.isClosed) this.#keepAlive();

@@ -1,7 +1,7 @@
 /** Shows the status of every member of a Raft group in one table. */
 import { describeSnapshot } from '../../api/index.ts';
 import { regionOf } from '../../base/region.ts';
-import { formatBytes, formatSeconds } from '../../base/format.ts';
+import { countOf, formatBytes, formatSeconds } from '../../base/format.ts';
 import {
   backupOf,
   describeHealth,
@@ -21,7 +21,7 @@ import type { ClusterView, MemberView } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { backupToJson, describeBackup } from '../backup/continuous-status.ts';
+import { backupToJson, describeBackup } from '../backup/continuous/status.ts';
 import { CommandError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { formatRegions, regionsToJson } from './regions.ts';
@@ -91,7 +91,7 @@ function summarize(view: ClusterView): string {
     `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${describeHealth(view)}`,
     `term ${any?.term ?? '–'}  leader ${leader?.name ?? 'none'}`,
     `commit ${any?.commitIndex ?? '–'}`,
-    `tolerates ${tolerated} failure${tolerated === 1 ? '' : 's'}`,
+    `tolerates ${countOf(tolerated, 'failure')}`,
     ...describePendingChanges(view),
     ...(uncompared > 0 ? [`${uncompared} states not compared`] : []),
     ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSeconds(clock.spreadMs)}`] : []),

@@ -2,7 +2,7 @@
 import { indexDepthMax, indexLeadingPartsMax, type IndexSelection } from '../../api/model/index.ts';
 import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
-import { formatTimeLeft } from '../../base/format.ts';
+import { countOf, formatTimeLeft } from '../../base/format.ts';
 import { ProgressMeter } from '../../base/progress-meter.ts';
 import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
@@ -131,7 +131,7 @@ export async function verifyIndex(context: Context, only: string | undefined): P
       .verify(name, (checked, permille) => {
         if (permille !== undefined) meter.record(permille);
         progress.show(
-          `verifying ${name}: ${entries(checked)}${describeShare(permille, meter.remainingMs(1000))}`,
+          `verifying ${name}: ${countOf(checked, 'entry')}${describeShare(permille, meter.remainingMs(1000))}`,
         );
       })
       .finally(() => progress.clear());
@@ -140,7 +140,7 @@ export async function verifyIndex(context: Context, only: string | undefined): P
   const ok = results.every(({ problems }) => problems.length === 0);
   const lines = results.flatMap(({ name, checked, problems }) =>
     problems.length === 0
-      ? [`${name}: ok, ${entries(checked)} checked`]
+      ? [`${name}: ok, ${countOf(checked, 'entry')} checked`]
       : [`${name} differs from its entries; drop it and create it again:`, ...problems],
   );
   await output.printResult(lines.join('\n') || 'no index is ready', { ok, indexes: results });
@@ -170,8 +170,7 @@ export async function dropIndex(
 function describeEntries({ prefix, depth, leadingParts, where }: IndexInfo): string {
   const words = [`${pathOf(prefix)}/`];
   if (depth !== undefined) words.push(`at depth ${depth}`);
-  if (leadingParts !== undefined)
-    words.push(`with ${leadingParts} leading ${leadingParts === 1 ? 'part' : 'parts'}`);
+  if (leadingParts !== undefined) words.push(`with ${countOf(leadingParts, 'leading part')}`);
   if (where.length > 0) words.push(`where ${escapeControls(JSON.stringify(whereToJson(where)))}`);
   return words.join(' ');
 }
@@ -182,7 +181,7 @@ function describeShare(permille: number | undefined, remainingMs: number | undef
 }
 
 function describeBuild({ scanned, permille, remainingMs }: IndexInfo): string {
-  return `${entries(scanned)} read${describeShare(permille, remainingMs)}`;
+  return `${countOf(scanned, 'entry')} read${describeShare(permille, remainingMs)}`;
 }
 
 function describeState(index: IndexInfo): string {
@@ -205,8 +204,4 @@ function toJson({ name, prefix, failedKeys, readsBuffers, where, ...others }: In
 
 function pathOf(key: Uint8Array): string {
   return formatKey(decodeStoredKey(key));
-}
-
-function entries(count: number): string {
-  return `${count} ${count === 1 ? 'entry' : 'entries'}`;
 }

@@ -1,8 +1,8 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
 import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
+import { countOf, formatTime } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
-import { formatTime } from './expiry-syntax.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
@@ -55,7 +55,7 @@ export async function kvDelete(
   const { entries } = await context.client.read(encoded, { consistency: 'strong' });
   const found = entries.filter(({ versionstamp }) => versionstamp !== undefined);
   const count = new Set(found.map(({ key }) => hexOf(key))).size;
-  return await printDryRun(context, `permanently delete ${entriesOf(count)}`, count);
+  return await printDryRun(context, `permanently delete ${countOf(count, 'entry')}`, count);
 }
 
 export async function kvDeleteRange(
@@ -75,12 +75,12 @@ export async function kvDeleteRange(
   } as const;
   if (dryRun) {
     const count = await countEntries(client, request);
-    return await printDryRun(context, preview(entriesOf(count)), count);
+    return await printDryRun(context, preview(countOf(count, 'entry')), count);
   }
   if (!yes) {
     const limit = promptCountMax + 1;
     const count = io.stdinIsTerminal ? await countEntries(client, { ...request, limit }) : 0;
-    const what = count < limit ? entriesOf(count) : `more than ${promptCountMax} entries`;
+    const what = count < limit ? countOf(count, 'entry') : `more than ${promptCountMax} entries`;
     const effect = `permanently deletes the entries ${describeRange(range)}`;
     await requireConfirmation(io, { preview: preview(what), effect });
   }
@@ -245,10 +245,6 @@ function toBound(text: string | undefined, type: OperandType): Uint8Array {
     throw new UsageError('min and max of a sum need a valueType of number or bigint');
   }
   return encodeOperand(text, type).bytes;
-}
-
-function entriesOf(count: number): string {
-  return count === 1 ? '1 entry' : `${count} entries`;
 }
 
 async function printDryRun(context: Context, preview: string, count: number): Promise<ExitCode> {

@@ -58,7 +58,10 @@ export function startDamageCare(
     await scrub.close();
   });
   const isHealthy = (): boolean =>
-    runs('copies_for_peers') && repair.pendingCount === 0 && !gateway.lacksState && !node.isFenced;
+    runs('copies_for_peers') &&
+    repair.pendingCount === 0 &&
+    !gateway.lacksState &&
+    !node.isDiverged;
   return {
     scrub: {
       request,

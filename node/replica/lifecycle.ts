@@ -30,7 +30,7 @@ export type ReplicaLifecycleDeps = {
   };
   /** The peer addresses through which the replica joined. */
   readonly joinAddresses: readonly string[];
-  readonly node: Pick<RaftNode<unknown>, 'ageMs' | 'isFenced' | 'status'>;
+  readonly node: Pick<RaftNode<unknown>, 'ageMs' | 'isDiverged' | 'status'>;
   readonly report: (call: {
     readonly address: string;
     readonly report: ReplicaReport;
@@ -96,7 +96,7 @@ export class ReplicaLifecycle {
 
   #check(): number {
     const { self, node, clock, onCurrent, onFatal } = this.#deps;
-    if (node.isFenced) {
+    if (node.isDiverged) {
       this.#end("this replica's state has diverged from the cluster");
       return Infinity;
     }

@@ -2,6 +2,7 @@
  * Consumes a queue with unary calls, for a channel without bidirectional streams. Each `Poll` states the whole
  * subscription, so a load balancer may send each call to another node.
  */
+import { nextTurn, within } from '../../../base/waits.ts';
 import { type Method } from '../../../api/methods.ts';
 import { queueMethods } from '../../../api/queue-methods.ts';
 import { pollSilenceMsMax } from '../../../api/queue-limits.ts';
@@ -93,18 +94,11 @@ export class PollCall implements ConsumerCall {
   /** Lets the handlers take their messages, then waits for up to `ms` unless there is something to say. */
   async #pause(ms: number): Promise<void> {
     const { clock, subscription } = this.#deps;
-    await new Promise<void>((resolve) => {
-      clock.soon(resolve);
-    });
+    await nextTurn(clock);
     const isDue = this.#hasEnded || this.#givenBack.length > 0 || this.#failure !== undefined;
     if (ms === 0 || isDue || subscription().wanted !== 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = clock.after(ms, resolve);
-      this.#wake = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
+    // Not a `Wakeup`, which would join the first download of `kvorum-web/lazy`.
+    await within(clock, ms, new Promise<void>((resolve) => (this.#wake = resolve)));
   }
 
   async #call<Request, Response>(

@@ -1,6 +1,6 @@
 /**
  * The progress of an import: an entry in the target, which every commit checks and replaces. So the marker is exact
- * after any crash, a commit can be resent, and a later run fences off an earlier one.
+ * after any crash, a commit can be resent, and a later run makes an earlier run's commits fail.
  */
 import { createHash } from 'node:crypto';
 import { toObject } from '../../../base/realms.ts';
@@ -31,9 +31,9 @@ export type Position = {
   /** The key after which the source can go on, and the number of units up to that key. */
   readonly anchor?: { readonly key: Uint8Array; readonly units: number } | undefined;
 };
-export type Progress = ImportCounts & Position;
+export type ImportProgress = ImportCounts & Position;
 
-export const noProgress: Progress = {
+export const noProgress: ImportProgress = {
   units: 0,
   checksum: 0,
   entries: 0,
