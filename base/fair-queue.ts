@@ -9,7 +9,7 @@ const partOfRun = 1 / 4;
 /** The items of an owner's backend, or of all its users. Whoever iterates deletes each item that it gets. */
 export interface Lane<Item> extends Iterable<Item> {
   readonly size: number;
-  add(item: Item, user?: string): this;
+  add(item: Item, user: string | undefined): this;
   delete(item: Item): boolean;
   clear(): void;
 }
@@ -73,14 +73,14 @@ export class FairQueue<Item> {
   }
 
   /** An item that is already queued keeps its place. */
-  add(owner: number, item: Item, user?: string): void {
+  add(owner: number, item: Item, user: string | undefined): void {
     const key = laneKeyOf(owner, user);
     const queue = this.#queues.get(key);
     if (queue === undefined) this.#queues.set(key, newLane<Item>(user).add(item, user));
     else queue.add(item, user);
   }
 
-  delete(owner: number, item: Item, user?: string): void {
+  delete(owner: number, item: Item, user: string | undefined): void {
     const key = laneKeyOf(owner, user);
     const queue = this.#queues.get(key);
     if (queue?.delete(item) === true && queue.size === 0) this.#queues.delete(key);

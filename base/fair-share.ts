@@ -70,17 +70,21 @@ export class FairShare<Owner = number> {
     return this.#held.keys();
   }
 
-  /** Without `user`: by the backend and all users together. */
-  heldBy(owner: Owner, user?: string): number {
-    return (user === undefined ? this.#held.get(owner) : this.#users.get(owner)?.heldBy(user)) ?? 0;
+  /** If `user` is undefined: by the backend and all users together. */
+  heldBy(owner: Owner, user: string | undefined): number {
+    return (
+      (user === undefined
+        ? this.#held.get(owner)
+        : this.#users.get(owner)?.heldBy(user, undefined)) ?? 0
+    );
   }
 
   heldByUsersOf(owner: Owner): number {
     return this.#users.get(owner)?.total ?? 0;
   }
 
-  hasRoom(owner: Owner, amount = 1, user?: string): boolean {
-    const held = this.heldBy(owner);
+  hasRoom(owner: Owner, amount: number, user: string | undefined): boolean {
+    const held = this.heldBy(owner, undefined);
     if (user === undefined) return isWithinShare(this.limit, held + amount, this.total + amount);
     const byUsers = this.heldByUsersOf(owner);
     const own = this.heldBy(owner, user);
@@ -89,14 +93,14 @@ export class FairShare<Owner = number> {
   }
 
   /** Does not check for room. A negative amount gives it back. */
-  add(owner: Owner, amount: number, user?: string): void {
+  add(owner: Owner, amount: number, user: string | undefined): void {
     if (user !== undefined) {
       const users = this.#users.get(owner) ?? new FairShare<string>(this.limit);
-      users.add(user, amount);
+      users.add(user, amount, undefined);
       if (users.total === 0) this.#users.delete(owner);
       else this.#users.set(owner, users);
     }
-    const held = this.heldBy(owner) + amount;
+    const held = this.heldBy(owner, undefined) + amount;
     if (held === 0) this.#held.delete(owner);
     else this.#held.set(owner, held);
     this.#total += amount;

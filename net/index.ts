@@ -36,7 +36,7 @@ export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors
 export type { Admit, Refuse, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
 export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { localLedger } from './socket/ledger.ts';
-export type { Ledger } from './socket/ledger.ts';
+export type { LoadLedger } from './socket/ledger.ts';
 export { Listener } from './socket/listener.ts';
 export { failIfMoved } from './socket/moved-host.ts';
 export { NameLookups } from './socket/name-lookup.ts';

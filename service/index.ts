@@ -65,7 +65,7 @@ export type { LongLivedStreamDeps, Sink } from './watch/long-lived-stream.ts';
 export { pullMessages } from './watch/pulled-messages.ts';
 export { WatchHub } from './watch/watch-hub.ts';
 export { ClientData, ConflictCounts } from './kv/client-data.ts';
-export type { DataCommand, HandlerGateway } from './kv/client-data.ts';
+export type { DataCommand, HandlerGateway, WriteOptions } from './kv/client-data.ts';
 export { digestOfEntries } from './watch/read-page.ts';
 export { grantedChanges, grantedLists, grantedWatches } from './watch/granted-streams.ts';
 export type { GrantedChanges, GrantedLists, GrantedWatches } from './watch/granted-streams.ts';

@@ -33,6 +33,7 @@ export type NodeAccessDeps = {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly onFatal: (error: unknown) => void;
   readonly opened: OpenResources;
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   readonly unusable: UnusableCredentials;
@@ -50,7 +51,7 @@ export type NodeAccess = {
 
 export function startAccess(
   config: NodeConfig,
-  { parts, clock, random, logger, opened, unusable, watches, environment }: NodeAccessDeps,
+  { parts, clock, random, logger, opened, unusable, watches, environment, onFatal }: NodeAccessDeps,
 ): NodeAccess {
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
@@ -100,6 +101,7 @@ export function startAccess(
     fetchKeys: async (url) => await fetchKeySet(url, clock, environment),
     write: async (command, deadline) => await parts.groups.catalog.write(command, deadline),
     isInCharge: () => parts.node.leaderTerm !== undefined && reads().directory.isAuthority,
+    onFatal,
   });
   opened.add(() => issuerKeys.stop());
   const leaderExpectedUntil = clock.monotonic() + leaderExpectedMs;

@@ -2,7 +2,7 @@
 import { createServer } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { ConnectionGate } from '../socket/connection-gate.ts';
-import { localLedger, type Ledger } from '../socket/ledger.ts';
+import { localLedger, type LoadLedger } from '../socket/ledger.ts';
 import type { ServerBounds, ServerLoad } from '../socket/server-limits.ts';
 import { Http2Server } from '../http2/server.ts';
 import { GrpcProtocol, type GrpcProtocolDeps } from './grpc-protocol.ts';
@@ -15,7 +15,7 @@ export type GrpcServerDeps = GrpcProtocolDeps & {
   /** Set on a client port, to hold unauthenticated connections to `anonymousBounds`. */
   readonly gate?: ConnectionGate | undefined;
   /** Set if servers in other threads share the port and its limits. */
-  readonly ledger?: Ledger;
+  readonly ledger?: LoadLedger;
 };
 
 export type GrpcServerOptions = {

@@ -4,7 +4,7 @@ import type { ServerLoad } from './server-limits.ts';
 
 export type Account = 'all' | 'unauthenticated' | 'refused' | Party | { readonly usersOf: number };
 
-export interface Ledger {
+export interface LoadLedger {
   /** What is counted in the result also counts in `parent`. */
   load(account: Account, parent?: ServerLoad): ServerLoad;
   /** A ledger has one share. */
@@ -12,7 +12,7 @@ export interface Ledger {
 }
 
 /** Returns new counters at every call. */
-export const localLedger: Ledger = {
+export const localLedger: LoadLedger = {
   load: (_account, parent) =>
     parent === undefined ? { calls: 0, requestBytes: 0, responseBytes: 0 } : new OwnerLoad(parent),
   share: (limit) => new FairShare(limit),

@@ -12,7 +12,7 @@ import {
   type Party,
 } from '../../base/fair-share.ts';
 import type { ConnectionGate } from './connection-gate.ts';
-import { localLedger, type Ledger } from './ledger.ts';
+import { localLedger, type LoadLedger } from './ledger.ts';
 import type { Quota, ServerLoad } from './server-limits.ts';
 
 /** Idle quotas are kept until there are this many, so that a call allocates none. */
@@ -21,7 +21,7 @@ const idleQuotasMax = 1024;
 export class OwnerQuotas {
   readonly #pool: Quota;
   readonly #gate: ConnectionGate | undefined;
-  readonly #ledger: Ledger;
+  readonly #ledger: LoadLedger;
   readonly #connections: FairShare;
   /** By `partyKeyOf`. The load of a database includes that of its users. */
   readonly #quotas = new Map<number | string, Quota>();

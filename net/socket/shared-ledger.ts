@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import { FairShare } from '../../base/fair-share.ts';
-import type { Account, Ledger } from './ledger.ts';
+import type { Account, LoadLedger } from './ledger.ts';
 import type { ServerLoad } from './server-limits.ts';
 
 /** For each of databases, their users together, and single users. */
@@ -19,7 +19,7 @@ const saltBytes = 16;
 const named: readonly Account[] = ['all', 'unauthenticated', 'refused'];
 const rowLength = (named.length + 3 * buckets) * fieldCount;
 
-export class SharedLedger implements Ledger {
+export class SharedLedger implements LoadLedger {
   readonly #salt: Uint8Array;
   readonly #cells: Int32Array;
   readonly #rowStart: number;
@@ -137,7 +137,7 @@ class SharedShare extends FairShare {
     return this.#read('all');
   }
 
-  override heldBy(database: number, user?: string): number {
+  override heldBy(database: number, user: string | undefined): number {
     return this.#read({ database, user });
   }
 
@@ -145,7 +145,7 @@ class SharedShare extends FairShare {
     return this.#read({ usersOf: database });
   }
 
-  override add(database: number, amount: number, user?: string): void {
+  override add(database: number, amount: number, user: string | undefined): void {
     const accounts: Account[] = ['all', { database, user: undefined }];
     if (user !== undefined) accounts.push({ usersOf: database }, { database, user });
     for (const account of accounts)

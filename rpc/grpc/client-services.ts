@@ -28,7 +28,7 @@ import { WatchService } from './watch-service.ts';
 import { CallWrapper, type CallWrapperDeps } from './call-wrapper.ts';
 import { routesOf, type Complete } from './routes.ts';
 import { GroupService } from './admin/group-service.ts';
-import { Pacer } from '../json/pacer.ts';
+import { Slicer } from '../json/slicer.ts';
 import { relayedHandler } from '../relay/grpc-methods.ts';
 import type { Relay } from '../relay/relay.ts';
 import type { KeptBackups } from '../../storage/backup/index.ts';
@@ -56,7 +56,7 @@ export class ClientServices {
   readonly pipelines: PipelineService;
   readonly calls: CallWrapper;
   /** Shared by the JSON services and the JSON API. */
-  readonly jsonPacer: Pacer;
+  readonly jsonSlicer: Slicer;
 
   constructor(deps: ClientServicesDeps) {
     const { gateway, openBackup, continuousBackup, compaction, scrub } = deps;
@@ -83,10 +83,10 @@ export class ClientServices {
     ] as const;
     const routes = routesOf(services satisfies Complete<typeof services>);
     this.calls = new CallWrapper(deps);
-    this.jsonPacer = new Pacer(deps.clock);
+    this.jsonSlicer = new Slicer(deps.clock);
     this.pipelines = new PipelineService(deps, this.calls, routes);
     const relaying = deps.relay && { relay: deps.relay, calls: this.calls, clock: deps.clock };
-    for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock, this.jsonPacer)])
+    for (const [path, route] of [...routes, ...jsonRoutesOf(routes, deps.clock, this.jsonSlicer)])
       this.handlers.set(
         path,
         relaying ? relayedHandler(path, route, relaying) : this.calls.wrap(route),

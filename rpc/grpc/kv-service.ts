@@ -30,7 +30,7 @@ import type {
   HandlerGateway,
   KeyReads,
   LentView,
-  RequestTimes,
+  WriteOptions,
   ViewRead,
   WithStaleness,
 } from '../../service/index.ts';
@@ -196,9 +196,9 @@ export class KvService {
     const command = caller?.writeId ? { ...decoded, session: caller.writeId } : decoded;
     const encode = command.areSeparate ? encodeSeparate : encodeResult;
     const record = caller && this.#audit?.beginWrite(caller, command);
-    const times = { deadline, turn: request.turn && { ...request.turn, unprotected: [] } };
-    if (record === undefined) return this.#write(access, command, times, encode);
-    return this.#write(access, command, times, (result) => {
+    const options = { deadline, priority: request.turn && { ...request.turn, unprotected: [] } };
+    if (record === undefined) return this.#write(access, command, options, encode);
+    return this.#write(access, command, options, (result) => {
       const response = encode(result);
       record(
         result.kind === 'committed'
@@ -228,7 +228,7 @@ export class KvService {
     try {
       const { result } = await this.#data.read(access, { kind: 'strong' }, deadline, {
         count,
-        read: (state) => new Validation(state, database, checks),
+        read: (state) => new Validation(state, access, checks),
         discard: (unusable) => unusable.close(),
       });
       const failedChecks = await result.finish();
@@ -271,15 +271,15 @@ export class KvService {
   #write<Response>(
     access: Grant,
     command: DataCommand,
-    times: RequestTimes,
+    options: WriteOptions,
     encode: (result: CommandResult) => Response,
   ): Promise<Response> {
     const written =
       command.kind === 'atomic' && hasRangeChecks(command)
-        ? this.#readAndWrite(access, command, times)
-        : this.#data.write(access, command, times);
+        ? this.#readAndWrite(access, command, options)
+        : this.#data.write(access, command, options);
     return written.then(encode, (error: unknown) => {
-      throw this.#explainWriteFailure(error, times.deadline);
+      throw this.#explainWriteFailure(error, options.deadline);
     });
   }
 
@@ -287,13 +287,13 @@ export class KvService {
   async #readAndWrite(
     access: Grant,
     command: AtomicCommand,
-    times: RequestTimes,
+    options: WriteOptions,
   ): Promise<CommandResult> {
     const { reads } = this.#gateway;
     const count = readsOfRanges(command.checks);
-    await reads.admit(access, count, times.deadline);
+    await reads.admit(access, count, options.deadline);
     reads.addAdmitted(command.database, count);
-    return await this.#data.write(access, command, times);
+    return await this.#data.write(access, command, options);
   }
 
   /**
@@ -352,7 +352,7 @@ export class KvService {
     return this.#data.read<ListSource>(access, readOptions, deadline, {
       read: (state) =>
         findList(state, database, call) ?? {
-          view: state.viewFor([list]),
+          view: state.viewFor([list], access.user),
           appliedIndex: stampedIndexOf(state, database),
         },
       discard: (unusable) => {

@@ -4,9 +4,10 @@
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, Slot } from '../../base/brand.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { invariant } from '../../base/invariant.ts';
+import { Wakeup } from '../../base/waits.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Delivery, QueuedMessage } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
@@ -76,12 +77,13 @@ export class ListenSession {
   #hasEnded = false;
   /** When the client revoked its credit; undefined if it has granted more since. */
   #revokedAt: number | undefined;
-  #wake: (() => void) | undefined;
+  readonly #wakeup: Wakeup;
   #resumeReading: (() => void) | undefined;
 
   constructor(call: ListenCall, deps: ListenDeps) {
     this.#call = call;
     this.#deps = deps;
+    this.#wakeup = new Wakeup(deps.clock);
     this.#subscribeBy = deps.clock.monotonic() + subscribeMsMax;
   }
 
@@ -104,7 +106,7 @@ export class ListenSession {
   /** Records the client's half-close. Deliveries continue, since other calls can settle them. */
   finish(): void {
     this.#isHalfClosed = true;
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   /**
@@ -114,7 +116,7 @@ export class ListenSession {
   async *messages(): AsyncGenerator<Uint8Array, void, undefined> {
     const { clock } = this.#deps;
     const { signal } = this.#call;
-    const onGone = (): void => this.#wake?.();
+    const onGone = (): void => this.#wakeup.wake();
     signal.addEventListener('abort', onGone);
     let sentAt = clock.monotonic();
     try {
@@ -202,14 +204,14 @@ export class ListenSession {
     const subscription = toSubscription(subscribe);
     const { inFlightMax, claimMs } = subscription;
     const { slot } = this.#call;
-    const onUpdate = (): void => this.#wake?.();
+    const onUpdate = (): void => this.#wakeup.wake();
     this.#consumer = this.#deps.hub.begin({ slot, onUpdate, ...subscription });
     this.#respond({ subscribed: { maxInFlight: inFlightMax, leaseMs: claimMs } });
   }
 
   #respond(response: wire.IListenResponse): void {
     this.#pending.push({ response });
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   async #settle(settlement: Settlement): Promise<void> {
@@ -217,7 +219,7 @@ export class ListenSession {
     this.#pending.push(pending);
     try {
       pending.response = { settled: await this.#write(settlement) };
-      this.#wake?.();
+      this.#wakeup.wake();
     } catch (error) {
       this.#fail(error);
     }
@@ -240,7 +242,7 @@ export class ListenSession {
 
   #fail(error: unknown): void {
     this.#failure ??= { error };
-    this.#wake?.();
+    this.#wakeup.wake();
   }
 
   /** Throws if the call must end. */
@@ -279,13 +281,7 @@ export class ListenSession {
     const subscribeBy = this.#consumer === undefined ? this.#subscribeBy : Infinity;
     // At least 1 ms: a tiny fraction may not advance the clock, and the loop would never end.
     const waitMs = Math.max(1, Math.min(until, deadline, subscribeBy) - clock.monotonic());
-    let timer: Timer | undefined;
-    await new Promise<void>((resolve) => {
-      this.#wake = resolve;
-      timer = clock.after(waitMs, resolve);
-    });
-    timer?.cancel();
-    this.#wake = undefined;
+    await this.#wakeup.wait(waitMs);
   }
 }
 

@@ -4,8 +4,8 @@
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, Slot } from '../../base/brand.ts';
-import type { Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
+import { Wakeup } from '../../base/waits.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Gateway } from '../../service/index.ts';
 import { toReceive, toSubscription, type Subscription } from '../codec/queue-codec.ts';
@@ -92,23 +92,18 @@ async function consumeOnce(
   const { until, latest = until, caller, requireSame, giveBack = [], onEnd } = call;
   requireServing(deps);
   requireSame();
-  let wake: (() => void) | undefined;
-  const consumer = hub.begin({ onUpdate: () => wake?.(), ...options });
+  const wakeup = new Wakeup(clock);
+  const consumer = hub.begin({ onUpdate: () => wakeup.wake(), ...options });
   // A message that is taken for a client that has left would wait out its lease, and lose an attempt.
   const hasLeft = (): boolean => caller?.isCancelled === true;
-  if (caller !== undefined) caller.onCancelled = () => wake?.();
-  let timer: Timer | undefined;
+  if (caller !== undefined) caller.onCancelled = () => wakeup.wake();
   try {
     hub.giveBack(consumer, giveBack);
     if (hasLeft()) return [];
     let messages = takeMessages(consumer, deps);
     const leftMs = (): number => (consumer.awaitsLeases ? latest : until) - clock.monotonic();
     while (messages.length === 0 && options.wanted > 0 && leftMs() > 0) {
-      await new Promise<void>((resolve) => {
-        wake = resolve;
-        timer?.cancel();
-        timer = clock.after(Math.max(1, leftMs()), resolve);
-      });
+      await wakeup.wait(Math.max(1, leftMs()));
       if (hasLeft()) break;
       requireServing(deps);
       requireSame();
@@ -116,7 +111,6 @@ async function consumeOnce(
     }
     return messages;
   } finally {
-    timer?.cancel();
     const { given } = consumer;
     hub.end(consumer, true);
     onEnd?.(given);

@@ -25,7 +25,7 @@ import {
   type ConnectionGate,
   type Exchange,
   type ExchangeHead,
-  type Ledger,
+  type LoadLedger,
   type Refuse,
   type ServerLoad,
   type TlsIdentity,
@@ -56,7 +56,7 @@ export type HttpServerDeps = HttpRoutes & {
   /** If set, unauthenticated connections are held to `anonymousBounds`. */
   readonly gate?: ConnectionGate;
   /** Set if servers in other threads share the port and its limits. */
-  readonly ledger?: Ledger;
+  readonly ledger?: LoadLedger;
   /** Returns a promise, which must not reject, if a request must wait before `admit` can tell who sent it. */
   readonly prepare?: (head: HttpHead) => Promise<unknown> | undefined;
   /** For HTTP/2 requests; see `Protocol`. */

@@ -11,7 +11,7 @@ import {
 } from '../codec/json-codec.ts';
 import { encodeValue } from '../codec/kv-codec.ts';
 import { membersOf } from './body.ts';
-import type { Steps } from './pacer.ts';
+import type { Steps } from './slicer.ts';
 import { objectSchema, schemas, type Schema } from './schema.ts';
 
 /** Both readers throw `InvalidRequestError`, which has the `name`. */

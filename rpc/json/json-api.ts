@@ -26,7 +26,7 @@ import { Failure } from './failure.ts';
 import { JsonCall } from './json-call.ts';
 import { describeApi } from './openapi.ts';
 import type { Responding } from './response.ts';
-import type { Pacer, Steps } from './pacer.ts';
+import type { Slicer, Steps } from './slicer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { respondOnce, respondWithEvents } from './response.ts';
 import { isRead } from './route.ts';
@@ -35,7 +35,7 @@ export type JsonApiDeps = {
   readonly clock: Clock;
   /** Throws or rejects with a `KvorumError`. */
   readonly access: { authorize(credentials: Credentials, need: 'http'): Party | Promise<Party> };
-  readonly services: WebServices & { readonly jsonPacer: Pacer };
+  readonly services: WebServices & { readonly jsonSlicer: Slicer };
   readonly requests: { readonly operations: { readonly unknown: Pick<OperationMeter, 'reject'> } };
 };
 
@@ -144,7 +144,7 @@ export class JsonApi {
       const { database, timeout } = query;
       const head = { ...credentials, database };
       const access = database === undefined ? own : await this.#deps.access.authorize(head, 'http');
-      const pace = <T>(steps: Steps<T>): Promise<T> => services.jsonPacer.run(access, steps);
+      const pace = <T>(steps: Steps<T>): Promise<T> => services.jsonSlicer.run(access, steps);
       const toEvents = route.events?.(request, clock);
       const { path, bytes } = await pace(readMessage(route, query, request));
       const handler = services.handlers.get(path);
@@ -158,7 +158,7 @@ export class JsonApi {
         },
         // Overload must not hide the outcome of a write.
         isRead(route) || waitMsMax
-          ? { bytes: services.jsonPacer.heldBytes, database: access.database, user: access.user }
+          ? { bytes: services.jsonSlicer.heldBytes, database: access.database, user: access.user }
           : undefined,
       );
       if (toEvents ?? waitMsMax) call.closeOn(request.signal);

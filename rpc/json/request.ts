@@ -7,7 +7,7 @@ import { jsonRoot, type JsonPath } from '../kvconnect/paths.ts';
 import { textOf } from './body.ts';
 import { Failure } from './failure.ts';
 import { readParameters } from './inputs.ts';
-import type { Steps } from './pacer.ts';
+import type { Steps } from './slicer.ts';
 import { takesIdempotencyKey, type CommonQuery, type Route } from './route.ts';
 import { routes } from './routes/table.ts';
 

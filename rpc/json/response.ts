@@ -13,7 +13,7 @@ import {
 } from './event-source.ts';
 import { commonFields, Failure } from './failure.ts';
 import type { JsonCall } from './json-call.ts';
-import type { Steps } from './pacer.ts';
+import type { Steps } from './slicer.ts';
 import type { Event, Route } from './route.ts';
 
 /** A longer response is converted as the client reads it: JSON can be many times the size of the stored values. */
@@ -26,7 +26,7 @@ export type Responding = {
   readonly route: Route;
   readonly call: JsonCall;
   readonly head: HttpHead;
-  /** Runs the steps in the turns of the call's database. */
+  /** Runs the steps in the fair queue, for the call's database. */
   readonly pace: Pace;
   readonly warn?: () => Promise<string | undefined> | undefined;
 };

@@ -7,7 +7,7 @@
  * or watch.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
-import type { Clock } from '../../base/clock.ts';
+import { pause, type Clock } from '../../base/clock.ts';
 import { InvariantError } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
@@ -175,9 +175,7 @@ class KvConnect {
     if (failure === undefined) throw error;
     const { response, isDelayed } = failure;
     if (!isDelayed) return response;
-    return new Promise((resolve) => {
-      this.#deps.clock.after(limits.overloadHoldMs, () => resolve(response));
-    });
+    return pause(this.#deps.clock, limits.overloadHoldMs).then(() => response);
   };
 
   /** Validates the body before the authorization, as clients expect. */

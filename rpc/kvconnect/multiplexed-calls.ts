@@ -1,6 +1,6 @@
 /**
  * `Web.Multiplex`: runs each call of a request through its ordinary handler, and writes all their messages to one response.
- * A call has at most one unsent message, so the calls take turns.
+ * A call has at most one unsent message, so the calls are served round-robin.
  */
 import { kvMethods, limits, multiplexedPaths, OverloadedError } from '../../api/index.ts';
 import { requireWithin } from '../../api/wire/index.ts';

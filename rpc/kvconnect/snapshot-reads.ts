@@ -145,6 +145,7 @@ export class SnapshotReads {
     }
     const view = state.viewFor(
       ranges.map(({ start, end, reverse, limit }) => ({ database, start, end, reverse, limit })),
+      user,
     );
     this.#openViews.add(database, 1, user);
     return { kind: 'view', view, ranges };

@@ -7,6 +7,7 @@
  * state to its program; after the barrier, this node has everything that any node can have sent.
  */
 import type { Clock } from '../../base/clock.ts';
+import { within } from '../../base/waits.ts';
 import { LongLivedStream, pullMessages } from '../../service/index.ts';
 import type {
   Grant,
@@ -64,7 +65,7 @@ export async function serveWatch(
   const first = states.next();
   // Rejections surface here, while a status can still be sent. A missing leader surfaces later, as a clean end:
   // `@deno/kv` reconnects forever after that, but exits after ten 503 responses.
-  await waitAtMost(first, watchHeadMsMax, clock);
+  await within(clock, watchHeadMsMax, first);
   const end = (): void => {
     signal.removeEventListener('abort', end);
     void states.return();
@@ -75,14 +76,6 @@ export async function serveWatch(
   const onDraining = (): void => void first.then(endStates, endStates);
   const chunks = frames(first, states, { gateway, clock }, isRelayed);
   return { status: 200, contentType, body: releasing(chunks, end), onDraining };
-}
-
-/** Settles with `work`, or resolves after `ms`. */
-async function waitAtMost(work: Promise<unknown>, ms: number, clock: Clock): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    const timer = clock.after(ms, resolve);
-    work.finally(() => timer.cancel()).then(() => resolve(), reject);
-  });
 }
 
 async function* frames(

@@ -19,7 +19,7 @@ import type { AccessControl } from '../../service/index.ts';
 
 export type WebServices = Pick<ClientServices, 'handlers'> & {
   readonly calls: Pick<ClientServices['calls'], 'toFailure'>;
-  readonly jsonPacer: Pick<ClientServices['jsonPacer'], 'heldBytes'>;
+  readonly jsonSlicer: Pick<ClientServices['jsonSlicer'], 'heldBytes'>;
 };
 
 const notServed = failureResponse({
@@ -44,7 +44,7 @@ export async function serveWebCall(
     const identity = authorization === header('authorization') ? request.identity : {};
     const grant = await access.authorize({ authorization, database, identity }, 'http');
     const head = { authorization, database, cluster: header('kvorum-cluster'), identity };
-    const bytes = services.jsonPacer.heldBytes;
+    const bytes = services.jsonSlicer.heldBytes;
     return {
       held: { bytes, database: grant.database, user: grant.user },
       head,

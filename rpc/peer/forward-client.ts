@@ -13,6 +13,7 @@ import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { startTimeout } from '../../base/timeouts.ts';
+import { within } from '../../base/waits.ts';
 import {
   decodeForwardAcceptance,
   decodeForwardOutcomes,
@@ -100,13 +101,7 @@ export class ForwardClient {
    */
   async connectAll(): Promise<void> {
     const attempts = Array.from(this.#peers.values(), async ({ stream }) => await stream.connect());
-    await new Promise<void>((resolve) => {
-      const timer = this.#deps.clock.after(preconnectTimeoutMs, resolve);
-      void Promise.all(attempts).then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    await within(this.#deps.clock, preconnectTimeoutMs, Promise.all(attempts));
   }
 
   /** Never rejects. The command's bytes must not change until it resolves. */

@@ -5,7 +5,7 @@ import { limits } from '../../api/index.ts';
 export const windowBytes = 512 * 1024;
 /** Added to a frame's size, so that the window also bounds the work of one turn of the event loop. */
 export const frameCostBytes = 512;
-/** Longer data is sent in parts, between which other databases have their turns. */
+/** Longer data is sent in parts, between which other databases are served. */
 export const partBytes = 64 * 1024;
 /** The groups that a call asks before it pauses and begins again. */
 export const hopsMax = 8;

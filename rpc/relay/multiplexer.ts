@@ -1,6 +1,6 @@
 /**
  * One end of the stream Relay. It batches the frames of a turn, and keeps at most a window of them in transit. The rest
- * wait here, where databases and users take turns, and not in the buffers that the peer port shares with Raft.
+ * wait here, in a fair queue of databases and users, and not in the buffers that the peer port shares with Raft.
  */
 import { limits, PeerProtocolError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -33,7 +33,7 @@ function costOf({ data, open }: IRelayFrame): number {
 
 export class Multiplexer {
   readonly #deps: MultiplexerDeps;
-  /** By lane, in the order of their turns. */
+  /** By lane, the next to be served first. */
   readonly #queues = new Map<number, Queue>();
   /** By call. */
   readonly #parts = new Map<number, Uint8Array[]>();
@@ -97,7 +97,7 @@ export class Multiplexer {
     // A queue that is set again comes up again, after the others.
     for (const [key, queue] of this.#queues) {
       if (this.#window <= 0) break;
-      this.#window -= this.#takeTurn(queue, frames);
+      this.#window -= this.#takeQuantum(queue, frames);
       this.#queues.delete(key);
       if (queue.begun !== undefined || queue.waiting.size > 0) this.#queues.set(key, queue);
     }
@@ -108,7 +108,7 @@ export class Multiplexer {
 
   close(): void {
     this.#isClosed = true;
-    for (const queue of this.#queues.values()) while (this.#takeTurn(queue, []) > 0);
+    for (const queue of this.#queues.values()) while (this.#takeQuantum(queue, []) > 0);
     this.#queues.clear();
     this.#parts.clear();
   }
@@ -118,11 +118,11 @@ export class Multiplexer {
   }
 
   /** Moves about `partBytes` to `taken`, and returns their cost. */
-  #takeTurn(queue: Queue, taken: IRelayFrame[]): number {
+  #takeQuantum(queue: Queue, taken: IRelayFrame[]): number {
     let cost = 0;
     const take = (unsent: Unsent): void => {
       const { party, frames } = unsent;
-      // Every frame but a message's last fills a turn.
+      // Every frame but a message's last fills a quantum.
       for (const frame of frames.splice(0, 1)) {
         taken.push(frame);
         cost += costOf(frame);

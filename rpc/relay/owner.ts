@@ -11,6 +11,7 @@ import {
 import { latestClusterVersion } from '../../api/model/index.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import { FairShare, type Party } from '../../base/fair-share.ts';
+import { within } from '../../base/waits.ts';
 import type { CallFailure, CallHead, RequestSink } from '../../net/index.ts';
 import { FrameKind, RelayMessage } from '../../protos/gen/relay.ts';
 import type { IRelayFrame, RelayFrame, RelayOpen } from '../../protos/gen/relay.ts';
@@ -90,15 +91,11 @@ export class RelayOwner {
 
   /** Waits for the entry nodes to close their streams, since a write in transit would have an unknown outcome. */
   async drain(waitMs: number): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#deps.clock.after(waitMs, resolve);
-      this.#onDrained = () => {
-        timer.cancel();
-        resolve();
-      };
-      if (this.#entries.size === 0) this.#onDrained();
-      this.sendStatus();
+    const drained = new Promise<void>((resolve) => {
+      this.#onDrained = resolve;
     });
+    this.sendStatus();
+    if (this.#entries.size > 0) await within(this.#deps.clock, waitMs, drained);
   }
 
   sendStatus(): void {
@@ -113,7 +110,7 @@ export class RelayOwner {
     )
       throw new PeerProtocolError('a relayed call is malformed');
     // Small frames are always accepted, so only this bounds them.
-    if (this.#load.unsent.heldBy(open.database) > 2 * limits.callBytesInFlightMax)
+    if (this.#load.unsent.heldBy(open.database, undefined) > 2 * limits.callBytesInFlightMax)
       throw new PeerUnreachableError('too many relayed responses have not been read');
     const handler = this.methods.get(open.path)?.handler;
     const refusal = this.#findRefusal(open, request.length);

@@ -195,7 +195,7 @@ export class RoutedCall implements Outcomes, RequestSink {
       return;
     }
     if (place.kind === 'fenced') this.#refuse(new NoLeaderError(place.reason));
-    // A group that was still being dialed keeps its turn.
+    // A group that was still being dialed keeps its place.
     else if (!this.#tryAsking(this.#asked.pop() ?? place.group))
       this.#endRound(
         () => new DatabaseMovingError(place.kind === 'waiting' ? place.reason : undefined),

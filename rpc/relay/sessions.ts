@@ -30,7 +30,7 @@ export async function serveOpenSession(
   try {
     const result = await gateway.write(
       { kind: 'openSession', ttlMs: sessionTtlMs, database },
-      { deadline },
+      { deadline, user: undefined },
     );
     if (result.kind !== 'sessionOpened') throw new NoLeaderError('no session could be opened');
     call.tryRespond(response.encode({ session: result.session }).finish());

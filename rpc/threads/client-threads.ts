@@ -102,7 +102,7 @@ export class ClientThreads {
     deps: GrpcServerDeps,
   ): Promise<GrpcPort> => {
     const setup = { port: 'grpc', address, tls, bounds, methods: shapesOf(deps.handlers) } as const;
-    return await this.#open(setup, servedGrpcPort(deps, this.#takeTurn));
+    return await this.#open(setup, servedGrpcPort(deps, this.#awaitReading));
   };
 
   /** Like `HttpServer.open`. The routes must leave CORS to the threads. */
@@ -114,7 +114,10 @@ export class ClientThreads {
     const bounds = { ...httpBounds, ...options.bounds };
     const methods = shapesOf(deps.services.handlers);
     const setup = { port: 'http', address, tls, bounds, methods, corsOrigins } as const;
-    const served = servedHttpPort(bounds, deps, { ...this.#deps, takeTurn: this.#takeTurn });
+    const served = servedHttpPort(bounds, deps, {
+      ...this.#deps,
+      awaitReading: this.#awaitReading,
+    });
     const opened = await this.#open(setup, served);
     const stop = async (graceMs: number): Promise<void> => {
       const stopped = opened.stop(graceMs);
@@ -129,7 +132,7 @@ export class ClientThreads {
     await Promise.all(this.#threads.splice(0).map(async ({ worker }) => await worker.terminate()));
   }
 
-  readonly #takeTurn = async (): Promise<void> => {
+  readonly #awaitReading = async (): Promise<void> => {
     const scheduler = this.#scheduler;
     await new Promise<void>((resolve) => {
       const resumeReading = (): void => {

@@ -30,7 +30,7 @@ export type HttpPortDeps = HttpServerDeps & {
 };
 
 /** Anyone can cause a thread's question about a caller, so each question waits like a request without an owner. */
-type TakeTurn = () => Promise<void>;
+type AwaitReading = () => Promise<void>;
 
 /** Serves one kind of call. */
 export type Served = {
@@ -61,7 +61,10 @@ export class HttpCallHead implements CallHead {
   }
 }
 
-export function servedGrpcPort({ handlers, auth }: GrpcServerDeps, takeTurn: TakeTurn): ServedPort {
+export function servedGrpcPort(
+  { handlers, auth }: GrpcServerDeps,
+  awaitReading: AwaitReading,
+): ServedPort {
   const ownerOf = (head: CallHead): Party | undefined => ownerOfCall(auth, head);
   const grpc: Served = {
     port: 'grpc',
@@ -73,7 +76,7 @@ export function servedGrpcPort({ handlers, auth }: GrpcServerDeps, takeTurn: Tak
     kinds: { grpc },
     methods: {
       admitCall: async (head) => {
-        await takeTurn();
+        await awaitReading();
         await auth?.prepare?.(head);
         const owner = ownerOf(head);
         const refusal = owner === undefined ? auth?.findRefusal?.(head) : undefined;
@@ -88,7 +91,10 @@ export function servedGrpcPort({ handlers, auth }: GrpcServerDeps, takeTurn: Tak
 export function servedHttpPort(
   { unreadMsMax: stallMs }: ServerBounds,
   deps: HttpPortDeps,
-  { requests, takeTurn }: { readonly requests: RequestMeter; readonly takeTurn: TakeTurn },
+  {
+    requests,
+    awaitReading,
+  }: { readonly requests: RequestMeter; readonly awaitReading: AwaitReading },
 ): ServedPort {
   const { access, services, admit, prepare, health } = deps;
   const json: Served = {
@@ -129,7 +135,7 @@ export function servedHttpPort(
     methods: {
       health,
       admitRequest: async (request) => {
-        await takeTurn();
+        await awaitReading();
         const head = new HttpCallHead(request).http;
         await prepare?.(head);
         const found = admit(head);

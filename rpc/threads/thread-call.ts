@@ -61,13 +61,13 @@ export class ThreadCall implements ServerCall {
     context.calls.set(start.id, this);
   }
 
-  /** Runs the steps of a call in order, and in the turns of its owner. */
+  /** Runs the steps of a call in order, through its owner's fair queue. */
   schedule(step: Step): void {
     if (this.#isWaiting) (this.#steps ??= []).push(step);
     else if (this.#context.scheduler.mayRead) this.#run(step);
     else {
       (this.#steps ??= []).push(step);
-      this.#awaitTurn();
+      this.#enqueue();
     }
   }
 
@@ -76,7 +76,7 @@ export class ThreadCall implements ServerCall {
     this.#isWaiting = false;
     while (this.#hasDueStep) {
       if (this.#context.scheduler.mayRead) this.#run(this.#steps?.shift());
-      else this.#awaitTurn();
+      else this.#enqueue();
     }
   }
 
@@ -139,7 +139,7 @@ export class ThreadCall implements ServerCall {
     return !this.#isWaiting && this.#steps?.[0] !== undefined;
   }
 
-  #awaitTurn(): void {
+  #enqueue(): void {
     this.#isWaiting = true;
     this.#context.scheduler.wait(this, this.#context.ownerOf(this.head));
   }

@@ -6,9 +6,11 @@
 import { CatalogFullError } from '../../api/index.ts';
 import { issuerKeyBytesMax, type PublicSigningKey } from '../../api/model/index.ts';
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
-import { pause, type Clock, type Timer } from '../../base/clock.ts';
+import { pause, type Clock } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
+import { repeat, type Loop } from '../../base/loop.ts';
+import { within } from '../../base/waits.ts';
 import { hasKeys } from '../../storage/index.ts';
 import type {
   CatalogReads,
@@ -38,6 +40,7 @@ type Deps = {
   readonly write: (command: ClientCommand, deadline: MonotonicMs) => Promise<CommandResult>;
   /** True if this node leads the group that has the directory. */
   readonly isInCharge: () => boolean;
+  readonly onFatal: (error: unknown) => void;
 };
 
 type Fetches = {
@@ -52,12 +55,12 @@ export class IssuerKeys {
   readonly #deps: Deps;
   /** By `keyOf`. Each check removes those of issuers that are gone. */
   readonly #fetches = new Map<string, Fetches>();
-  #timer: Timer | undefined;
+  readonly #loop: Loop;
   #isStopped = false;
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#checkLater();
+    this.#loop = repeat(deps, async () => await this.#check().then(() => checkMs), checkMs);
   }
 
   /** The issuers whose keys this node has long failed to refresh. */
@@ -82,13 +85,8 @@ export class IssuerKeys {
       if (fetches.paidAt > now + (demand.burst - 1) * demand.gapMs) return;
       fetches.paidAt = Math.max(fetches.paidAt, now) + demand.gapMs;
     }
-    const hasChanged = await new Promise<boolean>((resolve) => {
-      const timer = clock.after(waitMsMax, () => resolve(false));
-      void this.#refresh(issuer)
-        .then(resolve)
-        .finally(() => timer.cancel());
-    });
-    if (!hasChanged) return;
+    const hasChanged = await within(clock, waitMsMax, this.#refresh(issuer));
+    if (hasChanged !== true) return;
     // This node may apply the change later than the group that committed it.
     while (this.#isCurrent(issuer) && clock.monotonic() < now + waitMsMax)
       await pause(clock, pollMs);
@@ -96,15 +94,7 @@ export class IssuerKeys {
 
   stop(): void {
     this.#isStopped = true;
-    this.#timer?.cancel();
-  }
-
-  #checkLater(): void {
-    if (this.#isStopped) return;
-    this.#timer = this.#deps.clock.after(
-      checkMs,
-      () => void this.#check().then(() => this.#checkLater()),
-    );
+    void this.#loop.stop();
   }
 
   async #check(): Promise<void> {

@@ -127,9 +127,9 @@ export class SignedTokens {
     if (untimely !== undefined) return untimely;
     const { database } = this.#candidatesFor(claims)[0] ?? this.#findIssuer(claims) ?? {};
     if (database === undefined) return unverified(claims);
-    if (!this.#share.hasRoom(database))
+    if (!this.#share.hasRoom(database, 1, undefined))
       throw new OverloadedError('too many new tokens are waiting for verification on this node');
-    this.#share.add(database, 1);
+    this.#share.add(database, 1, undefined);
     const verdict = this.#verifyNew(token, claims, database);
     this.#pending.set(token, verdict);
     return verdict;
@@ -138,27 +138,27 @@ export class SignedTokens {
   async #verifyNew(token: string, claims: Claims, database: number): Promise<Verdict> {
     const tried: Candidate[] = [];
     try {
-      const verdict = await this.#verifyInTurn(token, claims, database, tried);
+      const verdict = await this.#verifyQueued(token, claims, database, tried);
       const issuer = verdict === undefined ? this.#findIssuer(claims) : undefined;
       if (issuer === undefined) return verdict ?? unverified(claims);
-      // The provider may have a new key. The wait holds no turn, so a slow provider delays no other token.
+      // The provider may have a new key. The wait is outside the fair queue, so a slow provider delays no other token.
       await this.#deps.refreshKeys?.(issuer);
-      return (await this.#verifyInTurn(token, claims, database, tried)) ?? unverified(claims);
+      return (await this.#verifyQueued(token, claims, database, tried)) ?? unverified(claims);
     } finally {
       this.#pending.delete(token);
-      this.#share.add(database, -1);
+      this.#share.add(database, -1, undefined);
     }
   }
 
   /** Returns undefined if no key verifies the token. */
-  async #verifyInTurn(
+  async #verifyQueued(
     token: string,
     claims: Claims,
     database: number,
     tried: Candidate[],
   ): Promise<Verdict | undefined> {
     await new Promise<void>((resolve) => {
-      this.#waiting.add(database, resolve);
+      this.#waiting.add(database, resolve, undefined);
       this.#runWaiting();
     });
     try {

@@ -6,6 +6,7 @@
  * The membership may change during any await, so each step names the membership that it is based on (M-7).
  */
 import type { LogIndex, MonotonicMs, NodeId } from '../../base/brand.ts';
+import { within } from '../../base/waits.ts';
 import type { Membership } from '../../raft/index.ts';
 import {
   DeadlineExceededError,
@@ -139,15 +140,13 @@ export class ClusterAdmin implements AdminPort {
     throw new MembershipBusyError('another membership change is in progress');
   }
 
-  async #withDeadline<T>(deadline: MonotonicMs, outcome: Promise<T>): Promise<T> {
+  async #withDeadline<T extends object | string>(
+    deadline: MonotonicMs,
+    work: Promise<T>,
+  ): Promise<T> {
     const { clock } = this.#deps;
-    return await new Promise<T>((resolve, reject) => {
-      const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => {
-        reject(new DeadlineExceededError('unknown'));
-      });
-      outcome.then(resolve, reject).finally(() => {
-        timer.cancel();
-      });
-    });
+    const outcome = await within(clock, Math.max(0, deadline - clock.monotonic()), work);
+    if (outcome === undefined) throw new DeadlineExceededError('unknown');
+    return outcome;
   }
 }

@@ -4,8 +4,9 @@
  * Read replicas are not asked: one that is too old exits, and is replaced.
  */
 import type { NodeId, Term } from '../../base/brand.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
+import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { repeat, type Loop } from '../../base/loop.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { encodeCommand, readClock } from '../../storage/index.ts';
 import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
@@ -45,15 +46,14 @@ export type VersionKeeperDeps = {
 
 export class VersionKeeper {
   readonly #deps: VersionKeeperDeps;
-  #timer: Timer | undefined;
-  #isChecking = false;
-  #wasWoken = false;
+  readonly #loop: Loop;
   #isStopped = false;
   /** The highest version that this node has proposed, and in which term. */
   #proposed: { readonly term: Term; readonly version: number } | undefined;
 
   constructor(deps: VersionKeeperDeps) {
     this.#deps = deps;
+    this.#loop = repeat(deps, async () => await this.#step(), Infinity);
   }
 
   /** What a new member must support: the current version, or the one that is being committed. */
@@ -66,29 +66,21 @@ export class VersionKeeper {
 
   /** Call when the node's role changes, or the ceiling rises. Polling then continues while it leads and the version can rise. */
   wake(): void {
-    this.#wasWoken = true;
-    if (this.#isChecking || this.#isStopped) return;
-    this.#timer?.cancel();
-    this.#timer = this.#deps.clock.after(0, () => this.#run());
+    this.#loop.wake();
   }
 
   /** Idempotent. */
   stop(): void {
     this.#isStopped = true;
-    this.#timer?.cancel();
+    void this.#loop.stop();
   }
 
-  #run(): void {
-    const { node, current, clock, onFatal } = this.#deps;
+  async #step(): Promise<number> {
+    const { node, current } = this.#deps;
     const term = node().leaderTerm;
-    if (term === undefined || current() >= latestClusterVersion) return;
-    this.#isChecking = true;
-    this.#wasWoken = false;
-    this.#check(term).then(() => {
-      this.#isChecking = false;
-      if (!this.#isStopped)
-        this.#timer = clock.after(this.#wasWoken ? 0 : intervalMs, () => this.#run());
-    }, onFatal);
+    if (term === undefined || current() >= latestClusterVersion) return Infinity;
+    await this.#check(term);
+    return intervalMs;
   }
 
   async #check(term: Term): Promise<void> {

@@ -10,6 +10,7 @@ import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/
 import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupSetting } from '../../api/model/index.ts';
 import type { DiskStatus } from '../../base/node-state.ts';
+import { within } from '../../base/waits.ts';
 import type { KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf, restorableOf } from './progress.ts';
 import type {
@@ -184,16 +185,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const { clock, onFatal } = this.#deps;
     const shipper = this.#running?.shipper;
     if (shipper === undefined) return;
-    await new Promise<void>((resolve) => {
-      const timer = clock.after(flushMs, resolve);
-      void shipper
-        .flush()
-        .catch(onFatal)
-        .finally(() => {
-          timer.cancel();
-          resolve();
-        });
-    });
+    await within(clock, flushMs, shipper.flush().catch(onFatal));
   }
 
   /** Does not wait for the store. The next leader ships what is left. */
@@ -238,7 +230,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
     first?: FirstGroup,
   ): Promise<void> {
     const command = { kind: 'setBackup', setting } as const;
-    await (first?.write(command, deadline) ?? this.#deps.gateway.write(command, { deadline }));
+    await (first?.write(command, deadline) ??
+      this.#deps.gateway.write(command, { deadline, user: undefined }));
   }
 
   async #probe(

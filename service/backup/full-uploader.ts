@@ -6,17 +6,13 @@ import { BackupTargetError, type BackupStatus } from '../../api/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import { ProgressMeter } from '../../base/progress-meter.ts';
+import { pauseUntilAborted } from '../../base/waits.ts';
 import type {
   BackupRepository,
   KeptBackup,
   KeptBackups,
 } from '../../storage/backup/continuous/index.ts';
-import {
-  fullTimeoutMsOf,
-  pauseUntilAborted,
-  TargetFullError,
-  type StoreCalls,
-} from './store-calls.ts';
+import { fullTimeoutMsOf, TargetFullError, type StoreCalls } from './store-calls.ts';
 
 /** For so long, a node tries to remove an upload that has ended. A leader that uses the target removes it too. */
 const removalMsMax = 86_400_000;

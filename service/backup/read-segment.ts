@@ -2,6 +2,7 @@
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { Entry, LogStore } from '../../raft/index.ts';
 
 const sliceBytesMax = 1024 * 1024;
@@ -30,7 +31,7 @@ export async function readSegment(
       bytesLeft -= entry.command.length;
     }
     start = asLogIndex(range.first + entries.length);
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
   }
   return entries;
 }

@@ -9,6 +9,7 @@ import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
+import { pauseUntilAborted } from '../../base/waits.ts';
 import type { BackupProgress, KvStateMachine } from '../../storage/index.ts';
 import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { Gateway } from '../ports/gateway.ts';
@@ -28,13 +29,7 @@ import { Retention } from './retention.ts';
 import { SpaceWait, type SpaceLimits } from './space-wait.ts';
 import type { SteadyClock } from './steady-clock.ts';
 import { StoredFulls } from './stored-fulls.ts';
-import {
-  asTargetError,
-  fullTimeoutMsOf,
-  pauseUntilAborted,
-  TargetFullError,
-  type StoreCalls,
-} from './store-calls.ts';
+import { asTargetError, fullTimeoutMsOf, TargetFullError, type StoreCalls } from './store-calls.ts';
 import { findLoss, withLoss } from './target-check.ts';
 import type { FullUploader } from './full-uploader.ts';
 import { FullWatch, type RunningFull, type WatchLimits } from './full-watch.ts';

@@ -22,23 +22,6 @@ export function fullTimeoutMsOf(
   return fullTimeouts[repository?.medium ?? 'directory'] * timeoutMs;
 }
 
-export async function pauseUntilAborted(
-  clock: Clock,
-  delayMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise<void>((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = clock.after(delayMs, end);
-    signal.addEventListener('abort', end);
-  });
-}
-
 export type CallLimits = {
   /** The call fails after this long without progress. */
   readonly timeoutMs: number;

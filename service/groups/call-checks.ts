@@ -21,15 +21,6 @@ export function versionOfRequest({ write, step, swap, relist: merge }: wire.IGro
   );
 }
 
-/** Returns the callee's cluster version, if the response shows it. Releases before 0.5.0 show it only in some. */
-export function versionShownBy(response: wire.GroupResponse): number | undefined {
-  const { clusterVersion, report, description, pulled } = response;
-  if (clusterVersion !== undefined) return clusterVersion;
-  if (report !== undefined) return report.clusterVersion ?? featureVersions.groups;
-  const shown = description ?? pulled;
-  return shown && (shown.hasHistories ? featureVersions.groupHistories : featureVersions.groups);
-}
-
 /** Returns what is wrong with a response that reports success, if anything. */
 export function findResponseProblem(
   { write, create, listLoaded, describe, pull }: wire.IGroupRequest,

@@ -34,7 +34,7 @@ export class CheckIn {
   #comparedVersion = 0;
   /** The last caller with a newer directory. An old directory may not list it, so no round would ask it. */
   #caller: Response | undefined;
-  #turn = 0;
+  #rotation = 0;
   #logged = '';
 
   constructor(context: GroupContext, links: GroupLinks) {
@@ -140,7 +140,7 @@ export class CheckIn {
       .map(({ number }) => number)
       .filter((number) => number !== directory.ownNumber);
     const rest = others.splice(1);
-    const start = (this.#turn += askedMax - 1) % Math.max(1, rest.length);
+    const start = (this.#rotation += askedMax - 1) % Math.max(1, rest.length);
     return [...others, ...rest.slice(start), ...rest.slice(0, start)].slice(0, askedMax);
   }
 }

@@ -91,10 +91,11 @@ export class ClusterCatalog {
   async write(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
     const { directory, isIsolated, deps } = this.#context;
     this.#requireEnlisted();
-    if (directory.identity === undefined) return await deps.gateway.write(command, { deadline });
+    if (directory.identity === undefined)
+      return await deps.gateway.write(command, { deadline, user: undefined });
     if (changesKeyRing(command)) return await this.#changeKeys(command, deadline);
     if (isIsolated && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
-      return await deps.gateway.write(command, { deadline });
+      return await deps.gateway.write(command, { deadline, user: undefined });
     if (command.kind !== 'setQuota') this.#context.requireConnected();
     if (command.kind === 'createDatabase') return await this.create(command, deadline);
     if (command.kind === 'replaceDatabase') return await this.#replace(command, deadline);
@@ -167,7 +168,7 @@ export class ClusterCatalog {
     const { isIsolated, deps } = this.#context;
     const needed = clusterVersionOf(command);
     if (isIsolated) {
-      const result = await deps.gateway.write(command, { deadline });
+      const result = await deps.gateway.write(command, { deadline, user: undefined });
       if (command.kind === 'removeSigningKey')
         this.requireRevokedEverywhere('signing key', 'remove');
       if (command.kind === 'changeIssuer' && command.action.kind === 'remove')

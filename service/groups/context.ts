@@ -38,6 +38,7 @@ import { refusals } from '../kv/proposal-outcomes.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { stopAdvice } from '../../base/pinned-messages.ts';
+import { Wakeup } from '../../base/waits.ts';
 import { LocationIndex, type Locations } from './locations.ts';
 
 export const groupDefaults = {
@@ -98,14 +99,16 @@ const noGroup = wire.Group.decode(new Uint8Array());
 
 export class GroupContext {
   readonly deps: GroupDeps;
-  /** Ends each wait of a leader's job. */
+  /** Each gives up the wait for a proposed change. */
   readonly #waits = new Set<() => void>();
+  readonly #roleChange: Wakeup;
   readonly #index = new LocationIndex();
   #isStopped = false;
   #heardSuccessor: wire.Group | undefined;
 
   constructor(deps: GroupDeps) {
     this.deps = deps;
+    this.#roleChange = new Wakeup(deps.clock);
   }
 
   get directory(): DirectoryReads {
@@ -296,21 +299,13 @@ export class GroupContext {
 
   /** Ends early if this node's role changes. */
   async pause(ms: number): Promise<void> {
-    if (this.#isStopped) return;
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        this.#waits.delete(end);
-        resolve();
-      };
-      const timer = this.deps.clock.after(ms, end);
-      this.#waits.add(end);
-    });
+    if (!this.#isStopped) await this.#roleChange.wait(ms);
   }
 
   onRoleChanged(): void {
     for (const end of this.#waits) end();
     this.#waits.clear();
+    this.#roleChange.wake();
   }
 
   stop(): void {

@@ -24,7 +24,7 @@ import type { DirectoryWriter } from './directory-writer.ts';
 import type { SurveyedGroup } from './fitness.ts';
 import { prepareForcedMove } from './forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
-import { requireKeySupport } from './key-support.ts';
+import { requireKeySupport } from './older-groups.ts';
 import type { GroupLinks } from './links.ts';
 import { chooseGroup } from './plan.ts';
 import type { Survey } from './projection.ts';
@@ -89,7 +89,7 @@ export class DatabaseAdmin {
     const { gateway, machine } = this.#context.deps;
     const database = this.#findAffected(command);
     const before = machine.catalog.directory.locationOf(database ?? 0);
-    const result = await gateway.write(command, { deadline });
+    const result = await gateway.write(command, { deadline, user: undefined });
     if (command.kind === 'loadDatabase' && command.action.kind !== 'publish') return result;
     // A deposed leader forwards the write, and may get the result before its own directory has the change.
     if (this.#context.term !== term)

@@ -5,7 +5,7 @@ import { asLogIndex, type Term } from '../../base/brand.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
 import { DatabaseRecords, isCompared, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
-import { versionShownBy } from './call-checks.ts';
+import { versionShownBy } from './older-groups.ts';
 import type { GroupContext } from './context.ts';
 import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';
@@ -153,7 +153,10 @@ export class DirectoryFollower {
     const command = decodeForwarded(wanted);
     if (command instanceof KvorumError) throw command;
     if (command.kind === 'setBackup')
-      await context.deps.gateway.write(command, { deadline: context.deadlineIn(settingMsMax) });
+      await context.deps.gateway.write(command, {
+        deadline: context.deadlineIn(settingMsMax),
+        user: undefined,
+      });
   }
 
   async #isEmpty(): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** Which group may take a database by force (Z-16). */
 import { GroupConflictError, NoLeaderError } from '../../api/index.ts';
+import { formatTime } from '../../base/format.ts';
 import type { groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
@@ -48,7 +49,7 @@ export async function prepareForcedMove(
       `group ${group.name} keeps no copy of the database; see "kvorum group list"`,
     );
   if (!takesCopy && newest !== undefined && newest.name !== group.name) {
-    const time = newest.sealedMs ? `, from ${new Date(newest.sealedMs).toISOString()}` : '';
+    const time = newest.sealedMs ? `, from ${formatTime(newest.sealedMs)}` : '';
     throw new GroupConflictError(
       `group ${newest.name} has a complete copy${time}, and no other is newer; move the database there by force`,
     );

@@ -215,7 +215,7 @@ async function serveMember(
     result: encodeCommandResult(
       await (isOfDirectory
         ? parts.databases.write(command, call)
-        : context.deps.gateway.write(command, call)),
+        : context.deps.gateway.write(command, { deadline: call.deadline, user: undefined })),
     ),
   };
 }

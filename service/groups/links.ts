@@ -11,7 +11,8 @@ import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.t
 import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire, isNewerGroup } from '../../storage/index.ts';
-import { findResponseProblem, versionOfRequest, versionShownBy } from './call-checks.ts';
+import { findResponseProblem, versionOfRequest } from './call-checks.ts';
+import { versionShownBy } from './older-groups.ts';
 import type { GroupContext } from './context.ts';
 import { checkWitness, publicIdOf, yieldToSuccessor } from './fencing.ts';
 

@@ -3,6 +3,7 @@ import { GroupConflictError } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
 import { asSlot, type DatabaseNumber, type Slot, type Term } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
+import { invariant } from '../../base/invariant.ts';
 import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../storage/index.ts';
 import { Attempt, batchBytesMax, mayPass, stepMsMax } from './attempt.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from './context.ts';
@@ -102,9 +103,11 @@ export class Mover {
     const nextSteps = new Map<number, NextStep>();
     for (const database of this.#context.unsettled) {
       const nextStep = findNextStep(directory, database, catalog.isLive(database));
-      // It would take a worker from the copies that can go.
+      // A copy that is set aside cannot be released for a long time. Enough such copies would occupy every worker,
+      // and the copies that are due would stay on the disk.
       if (nextStep === 'release' && staysAside(this.#context, database)) continue;
-      // Nobody sees the copies of a removed group, so their time aside begins when the group is brought back.
+      // A surrender starts the time for which a copy is kept aside. Nobody sees the copies of a removed group, so that
+      // time could pass before an operator brings the group back to recover them.
       if (nextStep === 'surrender' && directory.groups.get(directory.ownNumber)?.isRemoved === true)
         continue;
       const isOver = nextStep === 'send' && this.#hasLeft(database) && !this.#mayResume(database);
@@ -119,11 +122,11 @@ export class Mover {
     const nextSteps = this.findNextSteps();
     for (const database of this.#failures.keys())
       if (!nextSteps.has(database)) this.#failures.delete(database);
-    // Databases take turns: an interrupted move comes first, and the one that has failed last comes last.
-    const turnOf = (database: DatabaseNumber): number =>
+    // An interrupted move comes first, and the one that has failed last comes last.
+    const rankOf = (database: DatabaseNumber): number =>
       this.#failures.get(database)?.retryAt ?? (this.#hasLeft(database) ? -1 : 0);
     for (const [database, nextStep] of [...nextSteps].toSorted(
-      ([a], [b]) => turnOf(a) - turnOf(b),
+      ([a], [b]) => rankOf(a) - rankOf(b),
     )) {
       const failure = this.#failures.get(database);
       const mustWait =
@@ -221,7 +224,8 @@ export class Mover {
         return await this.#send(term, location);
       case 'resolve': {
         const { identity, groups } = context.directory;
-        // Without a seal the target has not activated it, unless this group was restored to an earlier time.
+        // Staying after the target has activated the database would give it two owners. The target activates only after
+        // the seal, so without a seal its response is not needed. But a restore may have undone this group's seal.
         const mayLackSeal =
           identity?.wasDetached === true && groups.get(held.peer)?.isRemoved !== true;
         const mustAsk = held.state === 'sealed' || mayLackSeal;
@@ -245,6 +249,7 @@ export class Mover {
         );
         return;
       case 'release': {
+        invariant(held.state === 'departed', 'a copy is released before its database has left');
         const step = await decideOnCopy(context, this.#links, location, held);
         if (step !== undefined) await commit(step);
         return;
@@ -262,6 +267,7 @@ export class Mover {
       case 'discard':
         return await commit({ discard: true });
       case 'clear':
+        invariant(held.state === 'stale', 'a copy is deleted before it was given up');
         return await this.#clear(database, commit);
       case 'claim':
         return await commit({ epoch: location.epoch, claim: true });
@@ -277,13 +283,15 @@ export class Mover {
   async #send(term: Term, location: wire.Residence): Promise<void> {
     const context = this.#context;
     const { machine, logger } = context.deps;
-    const { database, epoch, target = 0, isCancelled } = location;
+    const { database, epoch, target, isCancelled } = location;
+    invariant(target !== undefined, 'a database is sent without a target');
+    invariant(!this.#senders.has(database), 'a database has two senders');
     const records = context.recordsOf(database);
     const hasLeft = this.#hasLeft(database);
     const arrival = isCancelled ? undefined : await this.#arrive(location, records.slot);
     const step = { database, epoch, leave: target };
     if (!hasLeft && (await context.change(term, { step })).outcome !== 'done') return;
-    // The next step ends a cancelled attempt.
+    // A cancelled attempt is now `leaving`, so the step `resolve` aborts it on the target, and ends it.
     if (arrival === undefined) return;
     const { outcome, slot = records.slot, targetVersion } = arrival;
     const isResumable =
@@ -318,7 +326,8 @@ export class Mover {
     const group = context.directory.groups.get(target);
     if (group === undefined || !isInRegion(group, region))
       throw new GroupConflictError(`the target has a node outside region ${region}`);
-    // The target of an interrupted move already holds a part of the database.
+    // The target of an interrupted move already holds a part of the database. A new check of its free space would
+    // count that part twice, and could refuse a move that fits.
     const surveyed = this.#hasLeft(database) ? undefined : await this.#requireFit(group, database);
     const response = await this.#links.call(
       target,
@@ -339,7 +348,7 @@ export class Mover {
       isBrief: true,
     });
     const { totalBytes, freeBytes } = disk();
-    // Otherwise all that is on this disk would fit.
+    // An old measurement could let the database fill the target's disk. That cannot happen if all of this disk fits.
     if ((target.report?.diskFreeBytes ?? Infinity) < totalBytes - freeBytes)
       await usage.refresh([database], measureMsMax);
     const bytes = usage.usageOf(database).size?.bytes;

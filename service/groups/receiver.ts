@@ -1,17 +1,15 @@
 /** What the target's leader does for the sender of a database. It keeps nothing in memory, so the next one can go on. */
 import { GroupConflictError } from '../../api/index.ts';
-import { featureVersions } from '../../api/model/index.ts';
 import { asSlot, type DatabaseNumber, type Term } from '../../base/brand.ts';
 import {
   acquiredIn,
   decodeMessage,
   deriveNumber,
-  fromStoredRecords,
   isCompleteCopy,
-  placeBlobs,
   groupWire as wire,
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { requirePlaceForBlobs } from './older-groups.ts';
 
 /** Beyond these, the activation fails, and the source serves the database again. */
 const clockWaitMsMax = 1000;
@@ -66,21 +64,6 @@ function inFreeSlot({ deps, hasHistories }: GroupContext, step: wire.MoveStep): 
   const isTaken = (each: number): boolean =>
     catalog.isLive(each) || catalog.isSlotInUse(asSlot(each));
   return { database, epoch, arrive: deriveNumber(`${database} ${epoch}`, isTaken) };
-}
-
-/** Before cluster version 4, apply would leave out a blob whose id is taken. */
-function requirePlaceForBlobs(context: GroupContext, step: wire.MoveStep): void {
-  const { machine } = context.deps;
-  if (step.action !== 'copy' || machine.clusterVersion >= featureVersions.checkedIds) return;
-  context.validate({ step });
-  const slot = machine.catalog.slots.of(step.database);
-  const placed = placeBlobs(slot, fromStoredRecords(step.copy.records), (key) =>
-    machine.findStored(key),
-  );
-  if (placed?.hasAliases !== false)
-    throw new GroupConflictError(
-      `the ids of blobs collide, so group ${context.own.name} needs cluster version ${featureVersions.checkedIds}; finish its upgrade`,
-    );
 }
 
 export function inspect(context: GroupContext, database: DatabaseNumber): wire.IInspection {

@@ -6,7 +6,7 @@ import { isError } from '../../base/realms.ts';
 import { awaitsRestore, findLoadShortage } from '../../storage/index.ts';
 import { isInRegion } from './context.ts';
 import { clusterVersionOf, type SurveyedGroup } from './fitness.ts';
-import { lacksSupport } from './key-support.ts';
+import { lacksSupport } from './older-groups.ts';
 import { chooseGroup } from './plan.ts';
 import type { Survey } from './projection.ts';
 import { findOwnerless } from './survey.ts';

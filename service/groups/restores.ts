@@ -1,15 +1,15 @@
 /** What the leader of a group does for a restore into that group (Z-19, Z-20). */
 import { GroupConflictError, GroupUnavailableError } from '../../api/index.ts';
-import { featureVersions, loadExpiresAt } from '../../api/model/index.ts';
+import { loadExpiresAt } from '../../api/model/index.ts';
 import type { Term } from '../../base/brand.ts';
 import {
-  claimBeforeSwap,
   databaseKey,
   findLoadShortage,
   type groupWire as wire,
   type Writes,
 } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
+import { separateClaimOf } from './older-groups.ts';
 
 /** More than a load writes between two measurements of the disk. */
 const marginBytes = 16 * 1024 * 1024;
@@ -45,15 +45,13 @@ export function withoutOwnLoads({ deps, directory }: GroupContext, changes: Writ
   return new Map([...changes].filter(([key, record]) => record !== undefined || !own.has(key)));
 }
 
-/** Below cluster version 5, a claim is a separate entry. Both are proposed in one turn, so no write comes between. */
+/** A separate claim is proposed in the same turn, so no write comes between. */
 export async function commitSwap(
   context: GroupContext,
   term: Term,
   swap: wire.SwapData,
 ): Promise<string> {
-  const { catalog, clusterVersion } = context.deps.machine;
-  const step =
-    clusterVersion < featureVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
+  const step = separateClaimOf(context, swap);
   const [, { outcome }] = await Promise.all([
     step === undefined ? Promise.resolve() : context.change(term, { step }),
     context.change(term, { swap }),

@@ -26,7 +26,7 @@ import { CallWindow } from './call-window.ts';
 import { Comparison, type Position } from './comparison.ts';
 import type { GroupContext } from './context.ts';
 import { findSkew } from './fitness.ts';
-import { requireKeySupport } from './key-support.ts';
+import { requireKeySupport } from './older-groups.ts';
 import { asSource, offsetOf } from './survey.ts';
 
 /** Writes wait once the copy has fallen behind them for this many batches. */
@@ -39,7 +39,7 @@ const leadMin = 1.25;
 const holdMsMax = 250;
 const releaseMsMin = 100;
 
-/** A sender that writes have outrun for this long ends, so that other moves get their turn. */
+/** A sender that writes have outrun for this long ends, so that other moves get a worker. */
 const outrunMsMax = 60_000;
 
 /** The rounds of changes that may precede the seal. */

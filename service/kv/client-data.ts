@@ -11,7 +11,7 @@ import type {
   KvReads,
   PlannedList,
   ReadConsistency,
-  RequestTimes,
+  RequestContext,
   ViewRead,
 } from '../ports/gateway.ts';
 import type { Reading } from './holder-read.ts';
@@ -30,6 +30,8 @@ export type HandlerGateway = Omit<Gateway, 'write' | 'state'> & {
 };
 
 export type DataCommand = ClientCommand & { readonly database: DatabaseNumber };
+/** The user comes from the grant. */
+export type WriteOptions = Omit<RequestContext, 'user'>;
 type Served<T> = WithStaleness<T> | Promise<WithStaleness<T>>;
 
 /** What a narrowed token may write besides commits. These commands name no key. */
@@ -196,24 +198,25 @@ export class ClientData {
   write(
     { database, isReadOnly, prefixes }: Grant,
     command: DataCommand,
-    times: RequestTimes,
+    { deadline, holdMs, priority }: WriteOptions,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
-    if (prefixes === undefined) return this.#write(command, times);
+    if (prefixes === undefined)
+      return this.#write(command, { deadline, holdMs, user: undefined, priority });
     if (command.kind === 'atomic') prefixes.requireCommit(command);
     else if (!keylessKinds.has(command.kind)) denyUngranted();
     if (command.kind !== 'closeSession') prefixes.requireWriter();
     const checked =
       command.kind === 'atomic' ? this.#values.require(command, prefixes.user) : command;
-    const turn = times.turn && {
-      ...times.turn,
+    const narrowed = priority && {
+      ...priority,
       unprotected: prefixes.unwritableOf(command.kind === 'atomic' ? command.checks : []),
     };
-    return this.#write(checked, { user: prefixes.user, ...times, turn });
+    return this.#write(checked, { deadline, holdMs, user: prefixes.user, priority: narrowed });
   }
 
-  #write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    const written = this.#gateway.write(command, times);
+  #write(command: ClientCommand, context: RequestContext): Promise<CommandResult> {
+    const written = this.#gateway.write(command, context);
     if (command.kind !== 'atomic' || command.checks.length === 0) return written;
     return written.then((result) => {
       if (result.kind === 'conflict' && result.failedChecks.length > 0) this.conflicts.commits += 1;

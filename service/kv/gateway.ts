@@ -36,8 +36,9 @@ import type {
   HolderPermit,
   KvReads,
   ReadPermit,
-  RequestTimes,
+  RequestContext,
   Rivalry,
+  TimeLimits,
 } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
@@ -124,7 +125,7 @@ export class RequestGateway implements Gateway {
       ...deps,
       node: () => this.#requireNode(),
       isDiverged: () => this.isDiverged,
-      findRefusal: (command, user) => this.#findRefusal(command, user),
+      admit: (command, user) => this.#admit(command, user),
       resolver: this.#resolver,
       inFlight: this.#inFlight,
       leaderWaiters: this.#leaderWaiters,
@@ -133,7 +134,7 @@ export class RequestGateway implements Gateway {
     this.#sets = new SetBatchers({
       clock,
       inFlight: this.#inFlight,
-      write: (command, times) => this.#admit(command, times),
+      write: (command, context) => this.#passGate(command, context),
     });
     this.#unapplied = new UnappliedEntries({
       entries: (after, upTo) => this.#requireNode().unappliedEntries(after, upTo),
@@ -166,21 +167,21 @@ export class RequestGateway implements Gateway {
     this.#writes.begin(this.state.appliedIndex);
   }
 
-  write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+  write(command: ClientCommand, context: RequestContext): Promise<CommandResult> {
     const database = databaseOf(command);
-    if (!this.#inFlight.hasRoom(database, 1, times.user)) {
+    if (!this.#inFlight.hasRoom(database, 1, context.user)) {
       return Promise.reject(new OverloadedError('too many writes are in flight on this node'));
     }
     // Finding the version that a batch needs takes a look at each of its keys.
     if (this.state.clusterVersion === latestClusterVersion)
-      return this.#submit(command, database, times);
+      return this.#submit(command, database, context);
     const needed = clusterVersionOf(command);
-    if (needed <= this.state.clusterVersion) return this.#submit(command, database, times);
+    if (needed <= this.state.clusterVersion) return this.#submit(command, database, context);
     const { clock } = this.#deps;
     const uptimeMs = clock.monotonic() - this.#attachedAt;
     const waitMs = versionWaitMs(needed, this.state.clusterVersion, uptimeMs);
-    return awaitClusterVersion(needed, times, { gateway: this, clock }, waitMs).then(() =>
-      this.write(command, times),
+    return awaitClusterVersion(needed, context, { gateway: this, clock }, waitMs).then(() =>
+      this.write(command, context),
     );
   }
 
@@ -222,7 +223,7 @@ export class RequestGateway implements Gateway {
   }
 
   async readBarrier(
-    { deadline, holdMs = electionHoldMs }: RequestTimes,
+    { deadline, holdMs = electionHoldMs }: TimeLimits,
     mayPass = false,
   ): Promise<ReadPermit | HolderPermit> {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
@@ -275,7 +276,7 @@ export class RequestGateway implements Gateway {
     const refusal =
       needed > clusterVersion
         ? new UpgradeRequiredError(needed, clusterVersion)
-        : this.#findRefusal(decoded, user);
+        : this.#admit(decoded, user);
     if (refusal !== undefined)
       return { kind: 'refused', code: refusal.code, message: refusal.message };
     const gated = this.#weigh(decoded, user);
@@ -365,43 +366,43 @@ export class RequestGateway implements Gateway {
   #submit(
     command: ClientCommand,
     database: DatabaseNumber,
-    times: RequestTimes,
+    context: RequestContext,
   ): Promise<CommandResult> {
     if (command.kind !== 'atomic' || command.idempotency === undefined)
-      return this.#sets.of(database, times.user).write(command, times);
+      return this.#sets.of(database, context.user).write(command, context);
     const { key, deadlineMs } = command.idempotency;
     const hasSpaces = this.state.clusterVersion >= featureVersions.resultSpaces;
     if (!hasSpaces && this.state.repeatsReplaced(command, key))
       return Promise.resolve({ kind: 'sessionRefused', reason: 'replaced' });
     const named = hasSpaces
-      ? { ...command, idempotency: { key, deadlineMs, caller: callerOf(times.user) } }
+      ? { ...command, idempotency: { key, deadlineMs, caller: callerOf(context.user) } }
       : command;
-    return this.#sets.of(database, times.user).write(named, times);
+    return this.#sets.of(database, context.user).write(named, context);
   }
 
-  #admit(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
-    const gated = this.#weigh(command, times.user);
-    if (gated === undefined) return this.#writes.add(command, times);
-    if (this.#gate.tryEnter(gated)) return this.#entered(gated, times);
+  #passGate(command: ClientCommand, context: RequestContext): Promise<CommandResult> {
+    const gated = this.#weigh(command, context.user);
+    if (gated === undefined) return this.#writes.add(command, context);
+    if (this.#gate.tryEnter(gated)) return this.#entered(gated, context);
     this.#inFlight.add(gated.database, 1, gated.user);
     return new Promise((resolve, reject) => {
-      this.#gate.wait(gated, times.deadline, (refusal) => {
+      this.#gate.wait(gated, context.deadline, (refusal) => {
         this.#inFlight.add(gated.database, -1, gated.user);
-        if (refusal === undefined) resolve(this.#entered(gated, times));
+        if (refusal === undefined) resolve(this.#entered(gated, context));
         else reject(refusal);
       });
     });
   }
 
-  #entered(gated: GatedWrite, times: RequestTimes): Promise<CommandResult> {
-    const result = this.#writes.add(gated.command, times);
+  #entered(gated: GatedWrite, context: RequestContext): Promise<CommandResult> {
+    const result = this.#writes.add(gated.command, context);
     const leave = (): void => this.#gate.leave(gated);
     result.then(leave, leave);
     return result;
   }
 
-  /** A user's command that passes has paid for its records. */
-  #findRefusal(command: ClientCommand, user: string | undefined): KvorumError | undefined {
+  /** Returns the refusal, if any. Otherwise charges a user for the command's records. */
+  #admit(command: ClientCommand, user: string | undefined): KvorumError | undefined {
     if (
       (command.kind === 'atomic' || command.kind === 'writeBlob') &&
       this.#deps.holdsWrites?.(command.database) === true

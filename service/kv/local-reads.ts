@@ -58,7 +58,7 @@ export class LocalReads {
   readonly #holdMs: number | undefined;
   readonly #counts: ReadCounts;
 
-  /** See `RequestTimes` for `holdMs`. */
+  /** See `TimeLimits` for `holdMs`. */
   constructor(deps: {
     readonly gateway: Gateway;
     readonly clock: Clock;

@@ -14,6 +14,7 @@ import type { DatabaseNumber, LogIndex, MonotonicMs, NodeId, Term } from '../../
 import { KvorumError } from '../../base/errors.ts';
 import type { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Entry, EntryId, ProposalOutcome, RaftNode } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult, Origin } from '../../storage/index.ts';
@@ -32,7 +33,7 @@ import {
   turnMsMax,
   DatabaseMovingError,
 } from '../../api/index.ts';
-import type { AskedTurn, RequestTimes, Rivalry } from '../ports/gateway.ts';
+import type { AskedPriority, RequestContext, Rivalry } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
@@ -41,7 +42,7 @@ import { databaseOf } from './write-costs.ts';
 
 /** How often pending writes are checked for expired deadlines. */
 const sweepIntervalMs = 50;
-/** The time that a commit keeps for itself when it waits for a transaction's turn. */
+/** The time that a commit keeps for itself when it waits for another transaction's priority. */
 const commitMs = 500;
 
 /** The leader's refusals that go to the client. After any other, the write is sent again. */
@@ -59,7 +60,7 @@ type PendingWrite = {
   readonly deadline: MonotonicMs;
   readonly holdMs: number;
   readonly user: string | undefined;
-  readonly turn: AskedTurn | undefined;
+  readonly priority: AskedPriority | undefined;
   /** When it stops waiting for a leader. */
   heldUntil: MonotonicMs;
   readonly resolve: (result: CommandResult) => void;
@@ -104,11 +105,8 @@ export type PendingWritesDeps = {
   readonly node: () => Pick<RaftNode<Applied>, 'leadership'>;
   readonly resolver: Pick<Resolver, 'propose'>;
   readonly isDiverged: () => boolean;
-  /** On the leader: returns an error if the cluster has no capacity for the command. */
-  readonly findRefusal: (
-    command: ClientCommand,
-    user: string | undefined,
-  ) => KvorumError | undefined;
+  /** On the leader: charges the user, or returns an error if the cluster has no capacity for the command. */
+  readonly admit: (command: ClientCommand, user: string | undefined) => KvorumError | undefined;
   /** Counts the pending writes. */
   readonly inFlight: FairShare;
   readonly leaderWaiters: LeaderWaiters;
@@ -138,13 +136,14 @@ export class PendingWrites {
 
   /** Call once, before the first write. */
   begin(appliedIndex: LogIndex): void {
+    invariant(this.#writes.size === 0, 'a write precedes the start of the apply stream');
     this.#seenIndex = appliedIndex;
   }
 
   /** Resolves to the write's result, or rejects with an error that says whether it may have been applied. */
   add(
     command: ClientCommand,
-    { deadline, holdMs = electionHoldMs, user, turn }: RequestTimes,
+    { deadline, holdMs = electionHoldMs, user, priority }: RequestContext,
   ): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       if (this.#stopping) {
@@ -161,7 +160,7 @@ export class PendingWrites {
         deadline,
         holdMs,
         user,
-        turn,
+        priority,
         heldUntil: this.#holdUntil({ deadline, holdMs }),
         resolve: (result) =>
           result.kind === 'notOwner' ? reject(new DatabaseMovingError()) : resolve(result),
@@ -177,6 +176,8 @@ export class PendingWrites {
 
   /** Looks for this node's forwarded commands among newly applied entries. */
   onApplied(entries: readonly Entry[], applied: readonly Applied[]): void {
+    // A missing result would make an applied write seem lost, and the write would be applied again.
+    invariant(applied.length === entries.length, 'an applied entry has no result');
     for (let position = 0; position < entries.length; position++) {
       const entry = entries[position];
       const { origin, result } = applied[position] ?? {};
@@ -209,22 +210,18 @@ export class PendingWrites {
   stop(): void {
     this.#stopping = true;
     this.#sweepTimer?.cancel();
-    for (const { requestId } of this.#writes.values()) {
-      this.#settle(requestId, (write) => {
-        write.reject(
-          write.state.kind === 'queued'
-            ? new StoppingError()
-            : new OutcomeUnknownError('the node stopped before the outcome was known'),
-        );
-      });
+    for (const write of this.#writes.values()) {
+      const isQueued = write.state.kind === 'queued';
+      this.#reject(write, isQueued ? new StoppingError() : stoppedEarly());
     }
   }
 
   #attempt(write: PendingWrite): void {
+    invariant(write.state.kind === 'queued', 'a write is sent while a leader may still have it');
     const node = this.#deps.node();
     const { role, term, leader } = node.leadership();
     if (role === 'leader') {
-      const refusal = this.#deps.findRefusal(write.command, write.user);
+      const refusal = this.#deps.admit(write.command, write.user);
       if (refusal !== undefined) {
         this.#reject(write, refusal);
         return;
@@ -280,14 +277,15 @@ export class PendingWrites {
   }
 
   /** The wait leaves time for the commit itself, whose timeout would make the outcome unknown. */
-  #rivalryOf({ command, deadline, turn }: PendingWrite): Rivalry | undefined {
+  #rivalryOf({ command, deadline, priority }: PendingWrite): Rivalry | undefined {
     if (command.kind !== 'atomic' || command.checks.length === 0) return undefined;
     const leftMs = deadline - this.#deps.clock.monotonic();
     const spareMs = Math.max(0, leftMs / 2, leftMs - commitMs);
-    return { waitMs: Math.floor(Math.min(spareMs, turnMsMax)), turn };
+    return { waitMs: Math.floor(Math.min(spareMs, turnMsMax)), priority };
   }
 
   #onProposed(write: PendingWrite, outcome: ProposalOutcome<Applied>): void {
+    invariant(write.state.kind === 'proposed', 'an outcome for a write that is not proposed');
     switch (outcome.kind) {
       case 'committed':
         this.#settleCommitted(write, outcome.result);
@@ -301,25 +299,22 @@ export class PendingWrites {
         } else this.#reject(write, refusals[outcome.reason]());
         return;
       case 'unknown':
-        this.#settle(write.requestId, ({ reject }) => {
-          reject(new OutcomeUnknownError('the node stopped before the outcome was known'));
-        });
+        this.#reject(write, stoppedEarly());
     }
   }
 
   #settleCommitted(write: PendingWrite, { result }: Applied): void {
-    this.#settle(write.requestId, ({ resolve, reject }) => {
-      if (this.#deps.isDiverged())
-        reject(new OutcomeUnknownError('the state of this node has diverged from the cluster'));
-      else if (result !== undefined) resolve(result);
-      else reject(new OutcomeUnknownError('the command was applied without a result'));
-    });
+    if (this.#deps.isDiverged())
+      this.#reject(
+        write,
+        new OutcomeUnknownError('the state of this node has diverged from the cluster'),
+      );
+    else if (result !== undefined) this.#remove(write)?.resolve(result);
+    else this.#reject(write, new OutcomeUnknownError('the command was applied without a result'));
   }
 
   #reject(write: PendingWrite, error: Error): void {
-    this.#settle(write.requestId, ({ reject }) => {
-      reject(error);
-    });
+    this.#remove(write)?.reject(error);
   }
 
   #onForwarded(write: PendingWrite, outcome: ForwardOutcome): void {
@@ -328,10 +323,7 @@ export class PendingWrites {
       case 'result': {
         const result = tryDecode(decodeCommandResult, outcome.bytes);
         // A result that this version cannot decode leaves the write pending, like an unknown outcome.
-        if (result instanceof KvorumError) return;
-        this.#settle(write.requestId, ({ resolve }) => {
-          resolve(result);
-        });
+        if (!(result instanceof KvorumError)) this.#remove(write)?.resolve(result);
         return;
       }
       case 'refused': {
@@ -349,17 +341,16 @@ export class PendingWrites {
   /** A diverged node must not return its result. The write was executed, though, so it must not count as lost. */
   #onOwnResult(requestId: number, result: CommandResult): void {
     const write = this.#writes.get(requestId);
-    if (!this.#deps.isDiverged()) {
-      this.#settle(requestId, ({ resolve }) => {
-        resolve(result);
-      });
-    } else if (write?.state.kind === 'forwarded') {
+    if (write === undefined) return;
+    if (!this.#deps.isDiverged()) this.#remove(write)?.resolve(result);
+    else if (write.state.kind === 'forwarded') {
       loseProof(write.state);
       this.#onPast(write, write.state);
     }
   }
 
   #onPast(write: PendingWrite, state: ForwardedState): void {
+    invariant(write.state === state, 'the proof of a loss belongs to an earlier attempt');
     state.isPast = true;
     if (state.isProvable) this.#retryWithNewHold(write);
     else this.#failIfUnknowable(write, state);
@@ -435,13 +426,12 @@ export class PendingWrites {
     for (const write of this.#writes.values()) {
       const isQueued = write.state.kind === 'queued';
       if ((isQueued ? write.heldUntil : write.deadline) > now) continue;
-      this.#settle(write.requestId, ({ state, reject }) => {
-        reject(
-          state.kind === 'queued'
-            ? new NoLeaderError()
-            : new OutcomeUnknownError('the deadline passed before the outcome was known'),
-        );
-      });
+      this.#reject(
+        write,
+        isQueued
+          ? new NoLeaderError()
+          : new OutcomeUnknownError('the deadline passed before the outcome was known'),
+      );
     }
   }
 
@@ -449,17 +439,21 @@ export class PendingWrites {
     return asMonotonicMs(Math.min(deadline, this.#deps.clock.monotonic() + holdMs));
   }
 
-  #settle(requestId: number, how: (write: PendingWrite) => void): void {
-    const write = this.#writes.get(requestId);
-    if (write === undefined) return;
-    this.#writes.delete(requestId);
+  /** Returns undefined if the write is already settled. */
+  #remove(write: PendingWrite): PendingWrite | undefined {
+    if (!this.#writes.has(write.requestId)) return undefined;
+    this.#writes.delete(write.requestId);
     this.#deps.inFlight.add(databaseOf(write.command), -1, write.user);
-    how(write);
+    return write;
   }
 
   #isMine(origin: Origin): boolean {
     return origin.nodeId === this.#owner.nodeId && origin.incarnation === this.#owner.incarnation;
   }
+}
+
+function stoppedEarly(): OutcomeUnknownError {
+  return new OutcomeUnknownError('the node stopped before the outcome was known');
 }
 
 function loseProof(state: ForwardedState): void {

@@ -72,7 +72,7 @@ export class RecordedReads implements KeyReads {
     return list;
   }
 
-  viewFor(lists: readonly PlannedList[], user?: string): ReadView {
+  viewFor(lists: readonly PlannedList[], user: string | undefined): ReadView {
     const view = this.#state.viewFor(lists, user);
     for (const list of lists) {
       this.#enter(list.database);

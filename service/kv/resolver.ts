@@ -16,7 +16,7 @@ import { encodeCommand, hasRangeChecks, isCountCheck } from '../../storage/index
 import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
 import type { KvReads, Rivalry } from '../ports/gateway.ts';
 import { EarlyCommits } from './early-commits.ts';
-import { TransactionTurns, type TurnEvents } from './transaction-turns.ts';
+import { TransactionPriorities, type PriorityEvents } from './transaction-priorities.ts';
 import { databaseOf } from './write-costs.ts';
 
 type Settle = (outcome: ProposalOutcome<Applied>) => void;
@@ -47,7 +47,7 @@ type Commit = {
   readonly term: Term;
   readonly settle: Settle;
   readonly user: string | undefined;
-  readonly events: TurnEvents | undefined;
+  readonly events: PriorityEvents | undefined;
   readonly rangeCount: number;
   /** By the position of the check. */
   readonly ranges: Map<number, TrackedRange>;
@@ -69,12 +69,12 @@ export class Resolver {
   readonly #rangeCounts = new FairShare(limits.undecidedRangesMax);
   /** By database. */
   readonly #rounds = new Map<number, Round>();
-  readonly #turns: TransactionTurns;
+  readonly #priorities: TransactionPriorities;
   readonly #early: EarlyCommits;
 
   constructor(deps: ResolverDeps) {
     this.#deps = deps;
-    this.#turns = new TransactionTurns(deps);
+    this.#priorities = new TransactionPriorities(deps);
     this.#early = new EarlyCommits(deps.clock);
   }
 
@@ -88,7 +88,7 @@ export class Resolver {
   ): void {
     if (command.kind !== 'atomic' || this.#deps.node().leadership().role !== 'leader')
       return this.#propose(command, settle, forwarded, user);
-    const proposeInTurn = (events?: TurnEvents): void => {
+    const proposeNow = (events?: PriorityEvents): void => {
       const report: Settle = (outcome) => {
         settle(outcome);
         const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
@@ -97,7 +97,7 @@ export class Resolver {
       this.#propose(command, events?.onSettled ? report : settle, forwarded, user, events);
     };
     this.#early.enter(command, () =>
-      rivalry ? this.#turns.enter(command, user, rivalry, proposeInTurn) : proposeInTurn(),
+      rivalry ? this.#priorities.enter(command, user, rivalry, proposeNow) : proposeNow(),
     );
   }
 
@@ -106,7 +106,7 @@ export class Resolver {
     settle: Settle,
     forwarded: Forwarded | undefined,
     user: string | undefined,
-    events?: TurnEvents,
+    events?: PriorityEvents,
   ): void {
     const node = this.#deps.node();
     if (command.kind === 'atomic' && hasRangeChecks(command)) {
@@ -138,7 +138,7 @@ export class Resolver {
   /** Leaves nothing waiting: proposes the held commands, and refuses the undecided commits, which are then sent again. */
   flush(): void {
     this.#early.flush();
-    this.#turns.flush();
+    this.#priorities.flush();
     const held = [...this.#rounds.values()].flatMap((round) => round.held ?? []);
     this.#rounds.clear();
     for (const propose of held) propose();
@@ -220,7 +220,7 @@ export class Resolver {
     const ranges = [...commit.ranges.values()];
     const hasFailed = ranges.some(({ passesUntil }) => passesUntil === 0);
     if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) {
-      // A commit that has got a turn holds back its rivals, so it does not wait: its next attempt will pass.
+      // A commit that has got priority holds back its rivals, so it does not wait: its next attempt will pass.
       if (commit.events?.onSettled === undefined) return false;
       this.#decide(commit, () => 0);
       return true;

@@ -5,7 +5,7 @@
  * Much of a small read's cost is waking a thread and writing to a socket. So while reads are small and quick, more of
  * them run at once, and those of one turn respond together.
  *
- * Databases take turns by cost: a turn is one read, or several small ones. Users share a turn, as in base/fair-queue.ts.
+ * Databases are served round-robin by cost: one read, or several small ones. Users share a lane, as in base/fair-queue.ts.
  */
 import type { Clock } from '../../base/clock.ts';
 import { laneKeyOf, newLane, type Lane } from '../../base/fair-queue.ts';
@@ -16,7 +16,7 @@ import { limits, scansAtOnceMax } from '../../api/index.ts';
 const smallReadsPerSlot = 4;
 /** Slow scans must leave threads to the lookups of gets and of apply. */
 const quickMsMax = 100;
-/** Scans of stored records take their turns together. */
+/** Scans of stored records share one lane. */
 const noDatabase = -1;
 
 type Queue = { readonly reads: Lane<() => void>; wasLastReadSmall: boolean };
@@ -27,7 +27,7 @@ export class ScanScheduler {
   /** Each small and quick read adds a slot, and any other takes all added ones away. */
   #slots: number = scansAtOnceMax;
   #turnEnd: Promise<void> | undefined;
-  /** By lane, in the order of their turns. No queue is empty. Bounded by the number of open views. */
+  /** By lane, the next to be served first. No queue is empty. Bounded by the number of open views. */
   readonly #waiting = new Map<number, Queue>();
 
   constructor(clock: Clock) {
@@ -51,14 +51,14 @@ export class ScanScheduler {
   #wrapScan(scan: RangeScan, database: number, user: string | undefined): RangeScan {
     const requeue = async (): Promise<void> => {
       this.#slots = scansAtOnceMax;
-      const turn = this.#awaitTurn(database, user);
+      const slot = this.#awaitSlot(database, user);
       this.#releaseSlot();
-      await turn;
+      await slot;
     };
     return {
       next: async (limit) => {
         if (this.#waiting.size === 0 && this.#readingCount < this.#slots) this.#readingCount += 1;
-        else await this.#awaitTurn(database, user);
+        else await this.#awaitSlot(database, user);
         try {
           const startedAt = this.#clock.monotonic();
           const entries = await scan.next(limit, requeue);
@@ -89,7 +89,7 @@ export class ScanScheduler {
     }));
   }
 
-  #awaitTurn(database: number, user: string | undefined): Promise<void> {
+  #awaitSlot(database: number, user: string | undefined): Promise<void> {
     return new Promise((resolve) => {
       const key = laneKeyOf(database, user);
       const queue: Queue = this.#waiting.get(key) ?? {

@@ -19,7 +19,7 @@ import {
   versionstampWithin,
 } from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
-import type { Gateway, RequestTimes } from '../ports/gateway.ts';
+import type { Gateway, RequestContext } from '../ports/gateway.ts';
 
 /** The limits of one batch, which is applied, and responded to, without a pause. */
 const setsMax = 128;
@@ -40,7 +40,7 @@ type Caller = {
 type Batch = {
   readonly database: number;
   /** Those of the first set. */
-  readonly times: RequestTimes;
+  readonly context: RequestContext;
   readonly mutations: Mutation[];
   readonly callers: Caller[];
   /** Key fingerprints. A collision only moves a set to the next batch. */
@@ -109,20 +109,20 @@ export class SetBatcher {
   }
 
   /** See `Gateway.write`. */
-  write(command: ClientCommand, times: RequestTimes): Promise<CommandResult> {
+  write(command: ClientCommand, context: RequestContext): Promise<CommandResult> {
     const set = command.kind === 'atomic' ? findPlainSet(command) : undefined;
     if (command.kind !== 'atomic' || set === undefined) {
       this.flush();
-      return this.#write(command, times);
+      return this.#write(command, context);
     }
     if (!this.#isDue && this.#inFlightCount < busySetsMin) {
       // Scheduled before the write, so that the batch reaches the Raft node before the turn that this write triggers.
       this.#makeDue();
-      return this.#write(command, times);
+      return this.#write(command, context);
     }
     if (!this.#isDue) this.#holdTimer ??= this.#clock.after(holdMsMax, this.#onDue);
     return new Promise((resolve, reject) => {
-      this.#addToBatch(set, { database: command.database, times }).callers.push({
+      this.#addToBatch(set, { database: command.database, context }).callers.push({
         resolve,
         reject,
       });
@@ -132,20 +132,20 @@ export class SetBatcher {
   /** Sends the open batch now. */
   flush(): void {
     if (this.#batch === undefined) return;
-    const { database, times, mutations, callers } = this.#batch;
+    const { database, context, mutations, callers } = this.#batch;
     this.#batch = undefined;
     const areSeparate = mutations.length > 1 || undefined;
     this.#inFlightCount += callers.length;
     this.#write(
       { kind: 'atomic', database, checks: [], mutations, areSeparate, isPartial: areSeparate },
-      times,
+      context,
     ).then(
       (result) => {
-        this.#onSettled(database, callers.length, times.user);
+        this.#onSettled(database, callers.length, context.user);
         resolveAll(callers, result);
       },
       (error: unknown) => {
-        this.#onSettled(database, callers.length, times.user);
+        this.#onSettled(database, callers.length, context.user);
         for (const { reject } of callers) reject(error);
       },
     );
@@ -170,7 +170,7 @@ export class SetBatcher {
     this.flush();
   };
 
-  #addToBatch(set: PlainSet, { database, times }: Pick<Batch, 'database' | 'times'>): Batch {
+  #addToBatch(set: PlainSet, { database, context }: Pick<Batch, 'database' | 'context'>): Batch {
     const key = fingerprintOf(set.key);
     const bytes = set.key.length + set.value.bytes.length;
     const open = this.#batch;
@@ -178,14 +178,14 @@ export class SetBatcher {
       open?.database === database &&
       open.mutations.length < setsMax &&
       open.bytes + bytes <= bytesMax &&
-      canShare(open.times, times) &&
+      canShare(open.context, context) &&
       !open.keys.has(key);
     if (!fits) this.flush();
-    this.#batch ??= { database, times, mutations: [], callers: [], keys: new Set(), bytes: 0 };
+    this.#batch ??= { database, context, mutations: [], callers: [], keys: new Set(), bytes: 0 };
     this.#batch.mutations.push(set);
     this.#batch.keys.add(key);
     this.#batch.bytes += bytes;
-    this.#inFlight.add(database, 1, times.user);
+    this.#inFlight.add(database, 1, context.user);
     return this.#batch;
   }
 }
@@ -209,7 +209,7 @@ function findPlainSet(command: AtomicCommand): PlainSet | undefined {
 }
 
 /** No caller may wait past its own deadline. */
-function canShare(first: RequestTimes, later: RequestTimes): boolean {
+function canShare(first: RequestContext, later: RequestContext): boolean {
   const spreadMs = later.deadline - first.deadline;
   return later.holdMs === first.holdMs && spreadMs >= 0 && spreadMs <= deadlineSpreadMsMax;
 }

@@ -1,6 +1,7 @@
 /** Evaluates checks in one state, without a log entry. */
 import { limits } from '../../api/index.ts';
 import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
+import type { Party } from '../../base/fair-share.ts';
 import { matchRange, rangeCheckOf } from '../../storage/index.ts';
 import type { CommandCheck, ReadView } from '../../storage/index.ts';
 import type { KeyReads } from '../ports/gateway.ts';
@@ -22,7 +23,7 @@ export class Validation {
   readonly #view: ReadView | undefined;
 
   /** Reads the keys, and opens a view for the ranges. The caller must call `finish` or `close`. */
-  constructor(state: KeyReads, database: number, checks: readonly CommandCheck[]) {
+  constructor(state: KeyReads, { database, user }: Party, checks: readonly CommandCheck[]) {
     this.#database = database;
     let bytes = 0;
     for (const [position, { key, versionstamp, range }] of checks.entries()) {
@@ -48,7 +49,7 @@ export class Validation {
       reverse: false,
       limit: count + 1,
     }));
-    this.#view = lists.length === 0 ? undefined : state.viewFor(lists);
+    this.#view = lists.length === 0 ? undefined : state.viewFor(lists, user);
   }
 
   /** Returns the positions of the failed checks, ascending. Throws `ViewEndedError`. */

@@ -7,7 +7,7 @@ import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NoLeaderError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
 import { featureVersions, firstClusterVersion } from '../../api/model/index.ts';
-import type { Gateway, KvReads, RequestTimes } from '../ports/gateway.ts';
+import type { Gateway, KvReads, TimeLimits } from '../ports/gateway.ts';
 
 type VersionGateDeps = {
   readonly gateway: Pick<Gateway, 'readBarrier' | 'whenApplied'> & {
@@ -28,7 +28,7 @@ export function versionWaitMs(needed: number, current: number, uptimeMs: number)
 /** Resolves once this node has applied the version. Rejects with a `KvorumError`. */
 export async function awaitClusterVersion(
   needed: number,
-  times: RequestTimes,
+  times: TimeLimits,
   { gateway, clock }: VersionGateDeps,
   waitMs = upgradeWaitMs,
 ): Promise<void> {

@@ -69,7 +69,7 @@ export interface KeyReads {
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** Opens a snapshot of the current state in which the caller scans only `lists`. The caller must close it. */
-  viewFor(lists: readonly PlannedList[], user?: string): ReadView;
+  viewFor(lists: readonly PlannedList[], user: string | undefined): ReadView;
 }
 
 /** This node's applied state. */
@@ -101,7 +101,7 @@ export interface KvReads
   serves(database: DatabaseNumber): boolean;
   /** Also serves a blob that its key has recently given up. */
   readBlobChunk(database: DatabaseNumber, blob: number, chunk: number): Uint8Array | undefined;
-  /** Opens a snapshot of the current state, which the caller must close. Its scans take the turns of `user`. */
+  /** Opens a snapshot of the current state, which the caller must close. Its scans wait in the lane of `user`. */
   view(user: string | undefined): ReadView;
   /** Returns what an unapplied entry may change (G-7). */
   touchesOf(entry: Entry): Touches;
@@ -109,8 +109,8 @@ export interface KvReads
   indexProgress(): KvStateMachine['indexProgress'];
 }
 
-/** See Turn in protos/kv.proto. */
-export type AskedTurn = {
+/** A transaction's request for priority. The guide and protos/kv.proto call that a turn. */
+export type AskedPriority = {
   readonly id: number;
   readonly ageMs: number;
   readonly keepMs: number;
@@ -118,17 +118,14 @@ export type AskedTurn = {
   readonly unprotected: readonly number[];
 };
 
-/** How a commit with checks takes part in transactions' turns (A-15). */
+/** How a commit with checks takes part in the priorities of transactions (A-15). */
 export type Rivalry = {
   /** The longest wait for other transactions. */
   readonly waitMs: number;
-  readonly turn?: AskedTurn | undefined;
+  readonly priority?: AskedPriority | undefined;
 };
 
-/** A request's time limits, and who waits. */
-export type RequestTimes = {
-  /** Whose shares and rate a write uses (U-4). Absent: the backend's. */
-  readonly user?: string | undefined;
+export type TimeLimits = {
   /** When the node stops waiting for the outcome. */
   readonly deadline: MonotonicMs;
   /**
@@ -136,7 +133,12 @@ export type RequestTimes = {
    * `electionHoldMs`. The wait restarts for a write that was lost with its leader.
    */
   readonly holdMs?: number | undefined;
-  readonly turn?: AskedTurn | undefined;
+};
+
+export type RequestContext = TimeLimits & {
+  /** Whose shares and rate a write uses (U-4). Undefined: the backend's. */
+  readonly user: string | undefined;
+  readonly priority?: AskedPriority | undefined;
 };
 
 /** When a wait for an index ends without it. */
@@ -164,7 +166,7 @@ export interface Gateway {
    * Commits the command through the leader and returns its result. Rejects with a `KvorumError`, whose `outcome` says
    * whether the command may still have been applied.
    */
-  write(command: ClientCommand, times: RequestTimes): Promise<CommandResult>;
+  write(command: ClientCommand, context: RequestContext): Promise<CommandResult>;
   /** The fast path for strong reads: returns a permit if this node holds the leader lease and has applied enough. */
   tryLeaseRead(): ReadPermit | undefined;
   /** Returns a permit if this node holds a read lease, whatever it has applied. */
@@ -173,7 +175,7 @@ export interface Gateway {
    * Resolves when a strong read may be served from the local state. With `mayPass`, it resolves to a `HolderPermit`
    * instead of waiting for storage (Q-14). Rejects with a `KvorumError`.
    */
-  readBarrier(times: RequestTimes, mayPass?: boolean): Promise<ReadPermit | HolderPermit>;
+  readBarrier(times: TimeLimits, mayPass?: boolean): Promise<ReadPermit | HolderPermit>;
   /**
    * Returns an upper bound on staleness: the state includes every write acknowledged longer ago than this. Undefined if
    * there is no bound. Call it after the read, in the same turn.

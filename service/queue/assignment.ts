@@ -157,7 +157,7 @@ export class Assignment {
     if (queue.consumers.size + queue.orphanCount > 0) return;
     queue.feed.close();
     this.#queues.delete(queue.name);
-    this.#due.delete(queue.slot, queue);
+    this.#due.delete(queue.slot, queue, undefined);
     this.#paused.delete(queue);
   }
 
@@ -195,7 +195,7 @@ export class Assignment {
   }
 
   #serveSoon(queue: DispatchedQueue): void {
-    this.#due.add(queue.slot, queue);
+    this.#due.add(queue.slot, queue, undefined);
     this.#scheduleTurn();
   }
 

@@ -3,8 +3,9 @@ import { claimsMax } from '../../api/index.ts';
 import { featureVersions } from '../../api/model/index.ts';
 import type { Slot, Term } from '../../base/brand.ts';
 import { FairShare } from '../../base/fair-share.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Delivery, InternalCommand } from '../../storage/index.ts';
-import { decodeDelivery, encodeCommand, encodeDelivery, firstSlot } from '../../storage/index.ts';
+import { decodeDelivery, encodeCommand, encodeDelivery } from '../../storage/index.ts';
 import type { DispatchHandlers } from '../ports/dispatch.ts';
 import type {
   Claim,
@@ -54,7 +55,7 @@ export class Claims {
   }
 
   hasRoom(slot: Slot): boolean {
-    return this.#shares.hasRoom(slot);
+    return this.#shares.hasRoom(slot, 1, undefined);
   }
 
   clear(): void {
@@ -116,7 +117,7 @@ export class Claims {
       mayHaveHolder: isConfirmed,
       isInherited: false,
     };
-    this.#shares.add(slot, 1);
+    this.#shares.add(slot, 1, undefined);
     this.#byKey.set(key, claim);
     this.#assign(claim, consumer);
     return claim;
@@ -153,6 +154,7 @@ export class Claims {
 
   /** Starts a new lease, held by `consumer`. */
   renew(claim: Claim, consumer: Consumer, now: number = this.leaseTime()): void {
+    invariant(claim.slot === consumer.queue.slot, "a claim passes to another database's consumer");
     claim.consumer?.claims.delete(claim);
     claim.consumer = consumer;
     claim.until = now + consumer.claimMs;
@@ -186,7 +188,7 @@ export class Claims {
   release(claim: Claim): void {
     claim.consumer?.claims.delete(claim);
     this.#unlogged.delete(claim);
-    if (this.#byKey.delete(claim.key)) this.#shares.add(claim.slot, -1);
+    if (this.#byKey.delete(claim.key)) this.#shares.add(claim.slot, -1, undefined);
   }
 
   /** An embedded node shares its thread with its consumers, so time in which that was blocked does not count. */
@@ -254,7 +256,14 @@ export class Claims {
 
   #name(batch: readonly Claim[]): { term: Term; slot: Slot; deliveries: Uint8Array[] } {
     const { term } = this.#leadership;
-    return { term, slot: batch[0]?.slot ?? firstSlot, deliveries: batch.map(encodeDelivery) };
+    const slot = batch[0]?.slot;
+    invariant(slot !== undefined, 'an entry without claims would be proposed forever');
+    // A delivery omits its slot, so it would name a message of the first claim's database.
+    invariant(
+      batch.every((claim) => claim.slot === slot),
+      'an entry has claims of two databases',
+    );
+    return { term, slot, deliveries: batch.map(encodeDelivery) };
   }
 
   /** Proposes one entry at a time for the claims of one database, so that the resulting writes never flood the nodes. */

@@ -3,7 +3,7 @@
  * it is claimed, ready or gone, and `onChanged` reports what is inserted there. The feed therefore reads only as fast
  * as messages are dispatched, and uses bounded memory for any backlog.
  *
- * A released message keeps its due time, so it often appears before the cursor. Such messages take turns with the others:
+ * A released message keeps its due time, so it often appears before the cursor. Such messages alternate with the others:
  * neither waits for the other's backlog (A-11), and the cursor need not go back.
  */
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -54,7 +54,7 @@ export class QueueFeed {
   readonly #ready = new Map<string, FoundMessage>();
   /** Ordered messages that appeared before the cursor, in that order. At most `readCountMax`. */
   readonly #released = new Map<string, FoundMessage>();
-  #isTurnOfReleased = true;
+  #isReleasedNext = true;
   /** The cursor: every message with a smaller key has been found. */
   #next: string;
   /** Buffers changes during a read; undefined at other times. */
@@ -81,11 +81,10 @@ export class QueueFeed {
       void this.#read();
       return undefined;
     }
-    const isReleased =
-      this.#released.size > 0 && (this.#isTurnOfReleased || this.#ready.size === 0);
+    const isReleased = this.#released.size > 0 && (this.#isReleasedNext || this.#ready.size === 0);
     const [first] = (isReleased ? this.#released : this.#ready).values();
     if (first === undefined || !isAllowed(first.key)) return undefined;
-    this.#isTurnOfReleased = !isReleased;
+    this.#isReleasedNext = !isReleased;
     this.withhold(first.key);
     return first;
   }

@@ -136,7 +136,7 @@ export class QueueHub {
   }
 
   consumerCountOf(database: DatabaseNumber): number {
-    return this.#consumerShares.heldBy(database);
+    return this.#consumerShares.heldBy(database, undefined);
   }
 
   get databases(): Iterable<number> {
@@ -147,7 +147,10 @@ export class QueueHub {
   begin(options: ConsumerOptions): QueueConsumer {
     if (this.#isStopped) throw new StoppingError();
     const { slot, inFlightMax } = options;
-    if (!this.#consumerShares.hasRoom(slot) || !this.#claimShares.hasRoom(slot, inFlightMax)) {
+    if (
+      !this.#consumerShares.hasRoom(slot, 1, undefined) ||
+      !this.#claimShares.hasRoom(slot, inFlightMax, undefined)
+    ) {
       throw new OverloadedError(
         `too many consumers on this node: this database is at its share of ${queueLimits.consumersMax}, with ${queueLimits.claimsMax} messages in flight in total`,
       );
@@ -260,7 +263,7 @@ export class QueueHub {
     deliveries: readonly Uint8Array[],
     deadline: MonotonicMs,
   ): Promise<readonly number[]> {
-    if (!this.#extensionShares.hasRoom(slot)) {
+    if (!this.#extensionShares.hasRoom(slot, 1, undefined)) {
       throw new OverloadedError(
         'too many extensions are waiting for the leader: this database is at its share',
       );
@@ -276,7 +279,7 @@ export class QueueHub {
     inspection: Inspection,
     deadline: MonotonicMs,
   ): Promise<Activity | undefined> {
-    if (this.#isStopped || !this.#extensionShares.hasRoom(slot)) return undefined;
+    if (this.#isStopped || !this.#extensionShares.hasRoom(slot, 1, undefined)) return undefined;
     const now = this.#deps.clock.monotonic();
     const until = asMonotonicMs(now + Math.min(inspectMsMax, (deadline - now) / 2));
     return (await this.#ask({ slot, deliveries: [], inspection }, until))?.activity;
@@ -296,11 +299,11 @@ export class QueueHub {
       const timer = clock.after(Math.max(0, deadline - clock.monotonic()), () => settle(undefined));
       const settle = (response: Extended | undefined): void => {
         timer.cancel();
-        if (this.#extensions.delete(id)) this.#extensionShares.add(slot, -1);
+        if (this.#extensions.delete(id)) this.#extensionShares.add(slot, -1, undefined);
         resolve(response);
       };
       this.#extensions.set(id, { request, settle });
-      this.#extensionShares.add(slot, 1);
+      this.#extensionShares.add(slot, 1, undefined);
       if (this.#link === undefined) this.#connect();
       else this.#link.link.send([request]);
     });
@@ -350,8 +353,8 @@ export class QueueHub {
 
   /** Counts a consumer in, or with -1 out. */
   #count({ slot, inFlightMax }: ConsumerOptions, sign: 1 | -1): void {
-    this.#consumerShares.add(slot, sign);
-    this.#claimShares.add(slot, sign * inFlightMax);
+    this.#consumerShares.add(slot, sign, undefined);
+    this.#claimShares.add(slot, sign * inFlightMax, undefined);
   }
 
   #trackLeader(): void {

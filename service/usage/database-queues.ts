@@ -26,7 +26,7 @@ export type Waiter = {
   /** What it takes of a round. */
   readonly units: number;
   /** `capacity` holds up the queue until `onCapacity`. `backlog` holds up only this request, until `onBacklogStep`. */
-  readonly findObstacle?: () => 'capacity' | 'backlog' | undefined;
+  readonly admit?: () => 'capacity' | 'backlog' | undefined;
   /** Exactly one of these two is called, perhaps before `add` returns. */
   readonly start: () => void;
   readonly refuse: (isOverRate: boolean) => void;
@@ -155,7 +155,7 @@ export class DatabaseQueues {
         );
         break;
       }
-      const obstacle = waiter.findObstacle?.();
+      const obstacle = waiter.admit?.();
       if (obstacle === 'capacity') {
         this.#lacksCapacity = true;
         break;

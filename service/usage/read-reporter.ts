@@ -69,7 +69,7 @@ export class ReadReporter {
     const { clock, gateway } = this.#deps;
     const deadline = asMonotonicMs(clock.monotonic() + waitMs);
     try {
-      await gateway.write({ kind: 'addReads', reads }, { deadline });
+      await gateway.write({ kind: 'addReads', reads }, { deadline, user: undefined });
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;
       if (error.outcome !== 'not-applied') return;

@@ -86,12 +86,12 @@ export class WriteGate {
   /** After true, the caller proposes the write, and calls `leave` when it has any outcome. After false, it calls `wait`. */
   tryEnter(write: GatedWrite): boolean {
     const { database, user, tokens } = write;
-    const needsTurn =
+    const mustQueue =
       tokens !== undefined &&
       (this.#queues.mustWait(write) ||
         this.#crowdsOthers(database, undefined) ||
         (user !== undefined && this.#crowdsOthers(database, user)));
-    if (needsTurn || this.#findObstacle(write) !== undefined) return false;
+    if (mustQueue || this.#admit(write) !== undefined) return false;
     this.#enter(write);
     return true;
   }
@@ -106,7 +106,7 @@ export class WriteGate {
     this.#queues.add(write, deadline, {
       tokens,
       units,
-      findObstacle: () => this.#findObstacle(write),
+      admit: () => this.#admit(write),
       start: () => {
         this.#enter(write);
         settle();
@@ -139,7 +139,7 @@ export class WriteGate {
     this.#queues.flush();
   }
 
-  /** A lone database takes no turns: they would split its batches, which costs throughput on a slow disk. */
+  /** A lone database skips the fair queue, which would split its batches, which costs throughput on a slow disk. */
   #crowdsOthers(database: DatabaseNumber, user: string | undefined): boolean {
     const held = this.#inFlight.heldBy(database, user);
     return held >= unitsPerRound && held < this.#inFlight.total;
@@ -158,7 +158,8 @@ export class WriteGate {
     return isFree;
   }
 
-  #findObstacle(write: GatedWrite): 'capacity' | 'backlog' | undefined {
+  /** Takes the write's credits, or returns what holds it back. */
+  #admit(write: GatedWrite): 'capacity' | 'backlog' | undefined {
     if (write.units > 0 && !this.#inFlight.hasRoom(write.database, write.units, write.user))
       return 'capacity';
     write.slowedBy = this.#takeCredits(write);

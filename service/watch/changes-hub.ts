@@ -3,7 +3,7 @@
  *
  *   a key is written           it is recorded; soon after, one search per reader checks the reader's range
  *   outside the range          the reader is not woken; its next keepalive reports the progress
- *   inside the range           the reader becomes due, waits for its turn, and reads from its position
+ *   inside the range           the reader becomes due, waits in the fair queue, and reads from its position
  *   the reader is far behind   it reads chunk by chunk at its own pace, and yields to other work in between
  *   its position has expired   it gets a resync event, which ends the stream
  *   its database is replaced   likewise
@@ -114,7 +114,7 @@ export class ChangesHub implements ChangesPort {
   }
 
   readerCountOf(database: DatabaseNumber): number {
-    return this.#readers.heldBy(database);
+    return this.#readers.heldBy(database, undefined);
   }
 
   get databases(): Iterable<number> {

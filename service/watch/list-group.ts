@@ -2,7 +2,7 @@
  * Live lists with the same query.
  *
  *   the page changes                  its lists become due, once the group's pause is over (list-pace.ts)
- *   a due list has a ready reader     it waits for its turn (wait-queue.ts), and joins the next round
+ *   a due list has a ready reader     it waits in the fair queue (wait-queue.ts), and joins the next round
  *   a round                           reads the page once, and sends it to each list whose last page differs
  *
  * As with a watch, a list is a flag: a slow reader skips pages. No page is kept between rounds, so an idle list needs
@@ -10,6 +10,7 @@
  */
 import { DivergedError, TooStaleError } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { CatalogReads, PageWatch, WatchedPages } from '../../storage/index.ts';
 import { requireServed } from '../kv/served-state.ts';
 import type { Gateway } from '../ports/gateway.ts';
@@ -57,7 +58,7 @@ export class ListGroup {
   readonly lists = new Set<LiveList>();
   /** The number of lists of each user, or of the backend. Has no zeros. */
   readonly users = new Map<string | undefined, number>();
-  /** Whose turn the current round uses (U-4). */
+  /** Whose lane the current round uses (U-4). */
   user: string | undefined = undefined;
   readonly #deps: ListGroupDeps;
   /** The lists of the next round. */
@@ -88,7 +89,7 @@ export class ListGroup {
   pull(list: LiveList): void {
     this.#deps.queue.wait(list.waiter, {
       onCalled: (isActive) => {
-        if (isActive) this.#onTurn(list);
+        if (isActive) this.#onCalled(list);
         else this.#end(list);
         return 1;
       },
@@ -158,7 +159,7 @@ export class ListGroup {
     return this.users.size > 1 ? severalUsers : first;
   }
 
-  #onTurn(list: LiveList): void {
+  #onCalled(list: LiveList): void {
     if (!this.#hasAccess(list)) return;
     if (list.waiter.isDue) this.#joinRound(list);
     else this.pull(list);
@@ -208,8 +209,7 @@ export class ListGroup {
     if (updated.length > 0) this.#cost += costOfUpdate(size, messages);
     const listsPerTurn = Math.ceil(costPerTurn / costOfMessage(size));
     for (const [position, list] of lists.entries()) {
-      if (position > 0 && position % listsPerTurn === 0)
-        await new Promise<void>((resolve) => clock.soon(resolve));
+      if (position > 0 && position % listsPerTurn === 0) await nextTurn(clock);
       gateway.reads.add(list.waiter, Math.max(1, entries.length));
       if (!this.#hasAccess(list)) continue;
       const isRepeated = page !== undefined && page.digest === list.digest;

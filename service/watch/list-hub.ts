@@ -1,4 +1,4 @@
-/** Serves live lists from this node's state. Equal lists form a group, and groups take turns to read. */
+/** Serves live lists from this node's state. Equal lists form a group, and groups read through a fair queue. */
 import { DivergedError } from '../../api/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { CatalogReads } from '../../storage/index.ts';

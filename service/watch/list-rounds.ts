@@ -1,4 +1,4 @@
-/** Starts the rounds of live lists. Databases and users take turns. */
+/** Starts the rounds of live lists. Databases and users wait in a fair queue. */
 import type { Clock } from '../../base/clock.ts';
 import { FairQueue } from '../../base/fair-queue.ts';
 

@@ -3,7 +3,7 @@
  * changes) or must recheck its access (tokens or databases have changed).
  *
  * The queue runs in its own event loop turns, with bounded work per turn, so that many waiters never block other work.
- * Databases take turns within it. A busy waiter runs at most once per `gapMs`; an idle one runs immediately.
+ * Databases are served round-robin. A busy waiter runs at most once per `gapMs`; an idle one runs immediately.
  *
  * A user's waiters are held while the user is over the rate of reads (U-4). They stay due, so no change is lost.
  */
@@ -27,7 +27,7 @@ export interface Callee {
 export type Waiter = {
   readonly database: number;
   readonly user: string | undefined;
-  /** It may have to end, so its next turn does not wait for the rate. */
+  /** It may have to end, so its next call does not wait for the rate. */
   isUrgent: boolean;
   /** It has unread changes. */
   isDue: boolean;
@@ -103,7 +103,7 @@ export class WaitQueue {
   }
 
   /**
-   * Calls `callee` once: with true when the waiter's turn comes, or with false, possibly synchronously, when it must
+   * Calls `callee` once: with true when the waiter is served, or with false, possibly synchronously, when it must
    * end.
    */
   wait(waiter: Waiter, callee: Callee): void {

@@ -3,8 +3,8 @@
  *
  *   a watched key is written            its watches become due
  *   log time reaches an entry's expiry  likewise, because the leader's deletion comes later (N-3)
- *   a due watch has a ready reader      it waits for its turn (wait-queue.ts)
- *   its turn comes                      it reads all its keys from one state, and is no longer due
+ *   a due watch has a ready reader      it waits in the fair queue (wait-queue.ts)
+ *   it is called                        it reads all its keys from one state, and is no longer due
  *   its keys are on disk                it stays due, and reads when they are fetched (D-10)
  *
  * A watch is a flag, not a queue of changes, which would need a bound and a rule for what to drop. A slow reader gets
@@ -52,7 +52,7 @@ type WatchGroup = {
   marks: KeyWatch;
   /** Undefined unless it has index keys. */
   linkMarks: KeyWatch | undefined;
-  /** Set while its keys are fetched: the watches whose turns have come since. */
+  /** Set while its keys are fetched: the watches that have been called since. */
   parked: Set<Watch> | undefined;
 };
 
@@ -124,7 +124,7 @@ export class WatchHub implements WatchPort {
   }
 
   watchCountOf(database: number): number {
-    return this.#watches.heldBy(database);
+    return this.#watches.heldBy(database, undefined);
   }
 
   get databases(): Iterable<number> {

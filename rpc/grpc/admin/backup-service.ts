@@ -16,7 +16,8 @@ import {
 } from '../../../storage/backup/index.ts';
 import type { FullBackup, KeptBackup, KeptBackups } from '../../../storage/backup/index.ts';
 import type { MonotonicMs } from '../../../base/brand.ts';
-import type { Clock, Timer } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { within } from '../../../base/waits.ts';
 import type { ISaveResponse, SaveRequest } from '../../../protos/gen/backup.ts';
 import type { Action, Stream } from '../routes.ts';
 
@@ -194,11 +195,7 @@ async function* withKeepAlives(
 ): Stream<ISaveResponse> {
   try {
     for (let next = messages.next(); ;) {
-      let timer: Timer | undefined;
-      const silence = new Promise<undefined>((resolve) => {
-        timer = clock.after(keepAliveMs, () => resolve(undefined));
-      });
-      const result = await Promise.race([next, silence]).finally(() => timer?.cancel());
+      const result = await within(clock, keepAliveMs, next);
       if (result?.done === true) return;
       yield result?.value ?? {};
       if (result !== undefined) next = messages.next();

@@ -514,7 +514,8 @@ export class CatalogService {
   async #write(command: ClientCommand, deadline: MonotonicMs): Promise<CatalogResult> {
     const { groups, gateway } = this.#deps;
     return catalogResultOf(
-      await (groups?.write(command, deadline) ?? gateway.write(command, { deadline })),
+      await (groups?.write(command, deadline) ??
+        gateway.write(command, { deadline, user: undefined })),
     );
   }
 }

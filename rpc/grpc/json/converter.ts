@@ -5,7 +5,7 @@ import type { Party } from '../../../base/fair-share.ts';
 import type { Codec } from '../../../protos/codec.ts';
 import { convertFields } from '../../codec/json-fields.ts';
 import { encodeResponse } from '../../codec/messages.ts';
-import type { Pacer, Steps } from '../../json/pacer.ts';
+import type { Slicer, Steps } from '../../json/slicer.ts';
 import type { Route } from '../routes.ts';
 
 /** A method in its two forms. */
@@ -18,15 +18,15 @@ export type Forms = {
 type Check = () => void;
 
 export class Converter {
-  readonly #pacer: Pacer;
+  readonly #slicer: Slicer;
 
-  constructor(pacer: Pacer) {
-    this.#pacer = pacer;
+  constructor(slicer: Slicer) {
+    this.#slicer = slicer;
   }
 
   /** Converts a decoded request in place. */
   async toBinary(party: Party, request: unknown, check: Check): Promise<void> {
-    await this.#pacer.run(party, stepsOf(request, check));
+    await this.#slicer.run(party, stepsOf(request, check));
   }
 
   async toJson(party: Party, forms: Forms, response: object, check?: Check): Promise<Uint8Array> {
@@ -37,7 +37,7 @@ export class Converter {
     let held = 0;
     const hold = (more: number): void => {
       held += more;
-      this.#pacer.heldBytes.add(database, more, user);
+      this.#slicer.heldBytes.add(database, more, user);
       check?.();
       if (!mayFail || held <= limits.smallResponseBytesMax) return;
       if (held - bytes.length > limits.jsonMessageCharactersMax) {
@@ -45,7 +45,7 @@ export class Converter {
           `the response has over ${limits.jsonMessageCharactersMax} characters of JSON; request fewer keys`,
         );
       }
-      if (!this.#pacer.heldBytes.hasRoom(database, 0, user)) {
+      if (!this.#slicer.heldBytes.hasRoom(database, 0, user)) {
         throw new OverloadedError(
           'too many responses are being converted to JSON: this user or this database is at its share; retry later',
         );
@@ -53,9 +53,9 @@ export class Converter {
     };
     try {
       hold(bytes.length);
-      return await this.#pacer.run(party, recode(forms, bytes, hold));
+      return await this.#slicer.run(party, recode(forms, bytes, hold));
     } finally {
-      this.#pacer.heldBytes.add(database, -held, user);
+      this.#slicer.heldBytes.add(database, -held, user);
     }
   }
 }

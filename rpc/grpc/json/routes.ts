@@ -19,7 +19,7 @@ import { KV } from '../../../protos/gen/kv_json.ts';
 import { Queue } from '../../../protos/gen/queue_json.ts';
 import { decodeBound } from '../../codec/json-fields.ts';
 import { decodeRequest } from '../../codec/messages.ts';
-import type { Pacer } from '../../json/pacer.ts';
+import type { Slicer } from '../../json/slicer.ts';
 import type { LongLivedRoute, Route, Stream } from '../routes.ts';
 import { isLast } from '../stream-writer.ts';
 import { Converter, toBinaryNow, type Forms } from './converter.ts';
@@ -30,9 +30,9 @@ type JsonMethod = Pick<Method, 'path' | 'request'> & Forms['json'];
 export function jsonRoutesOf(
   routes: ReadonlyMap<string, Route>,
   clock: Clock,
-  pacer: Pacer,
+  slicer: Slicer,
 ): ReadonlyMap<string, Route> {
-  const converter = new Converter(pacer);
+  const converter = new Converter(slicer);
   const jsonRoutes = new Map<string, Route>();
   for (const json of [...Object.values(KV), ...Object.values(Queue), ...Object.values(Indexes)]) {
     const binary = routes.get(json.path.replace('.json.', '.'));

@@ -37,7 +37,7 @@ export function encodeForwardCommands(commands: readonly NumberedCommand[]): Uin
         term: toU64(term),
         command,
         user,
-        rivalry,
+        rivalry: rivalry && { waitMs: rivalry.waitMs, turn: rivalry.priority },
       })),
     },
   }).finish();
@@ -55,7 +55,7 @@ export function decodeForward(bytes: Uint8Array): ForwardContent {
     term: asTerm(fromU64(term)),
     command,
     user,
-    rivalry,
+    rivalry: rivalry && { waitMs: rivalry.waitMs, priority: rivalry.turn },
   }));
   return { kind: 'commands', commands };
 }

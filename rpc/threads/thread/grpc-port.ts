@@ -2,7 +2,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Party } from '../../../base/fair-share.ts';
 import { GrpcServer } from '../../../net/index.ts';
-import type { CallHead, ConnectionGate, Ledger } from '../../../net/index.ts';
+import type { CallHead, ConnectionGate, LoadLedger } from '../../../net/index.ts';
 import { isAdministration } from '../../grpc/administration.ts';
 import { overloadError } from '../../grpc/overload.ts';
 import { PortQuotas } from '../port-quotas.ts';
@@ -15,7 +15,7 @@ export type PortDeps = {
   readonly calls: PassedCalls;
   readonly clock: Clock;
   readonly gate: ConnectionGate;
-  readonly ledger: Ledger;
+  readonly ledger: LoadLedger;
 };
 
 export async function openGrpcPort(

@@ -4,7 +4,7 @@ import { isReportable } from '../../../api/wire/index.ts';
 import type { Party } from '../../../base/fair-share.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { nextTick } from '../../../base/system.ts';
-import type { CallFailure, Ledger, ResponseHead } from '../../../net/index.ts';
+import type { CallFailure, LoadLedger, ResponseHead } from '../../../net/index.ts';
 import { withCors } from '../../http/cors.ts';
 import type { ProbedHealth } from '../../http/health.ts';
 import { isResponse, textResponse } from '../../http/http-port.ts';
@@ -18,7 +18,7 @@ import type {
 import { headerNames } from '../../http/serve-exchange.ts';
 import { HttpServer } from '../../http/server.ts';
 import { explainRefusal, JsonApi } from '../../json/json-api.ts';
-import { Pacer } from '../../json/pacer.ts';
+import { Slicer } from '../../json/slicer.ts';
 import { tokenOf } from '../../json/request.ts';
 import { dataPath, isJsonCall } from '../../kvconnect/paths.ts';
 import { releasing } from '../../kvconnect/releasing.ts';
@@ -40,7 +40,7 @@ const cancelled = textResponse(503, 'The request was cancelled.');
 export async function openHttpPort(
   { address, tls, bounds, methods, corsOrigins }: Extract<PortSetup, { port: 'http' }>,
   { link, calls, clock, gate, ledger }: PortDeps,
-  jsonLedger: Ledger,
+  jsonLedger: LoadLedger,
 ): Promise<HttpServer> {
   let health: ProbedHealth = await link.ask('health');
   const checkHealth = async (): Promise<void> => {
@@ -84,7 +84,7 @@ export async function openHttpPort(
     services: {
       handlers: calls.handlersOf(methods, { kind: 'json', quotas }),
       calls: { toFailure },
-      jsonPacer: new Pacer(clock, jsonLedger),
+      jsonSlicer: new Slicer(clock, jsonLedger),
     },
     requests: {
       operations: {

@@ -13,7 +13,7 @@ import { formatVersionstamp, type Value } from '../../../api/model/index.ts';
 import { textOfBytes } from '../../../storage/kv/model/keyspace.ts';
 import { Directory } from '../../../storage/kv/groups/directory.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
-import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../service/index.ts';
+import type { Gateway, KvReads, ReadPermit, TimeLimits } from '../../../service/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
 
 export class FakeGateway implements Gateway {
@@ -65,7 +65,7 @@ export class FakeGateway implements Gateway {
     return undefined;
   }
 
-  async readBarrier({ deadline, holdMs }: RequestTimes): Promise<ReadPermit> {
+  async readBarrier({ deadline, holdMs }: TimeLimits): Promise<ReadPermit> {
     this.barriers++;
     await this.onBarrier(deadline, holdMs);
     return this.#permit();

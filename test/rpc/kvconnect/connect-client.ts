@@ -63,7 +63,7 @@ const noWatches: WatchPort = {
 
 export const noServices = {
   handlers: new Map(),
-  jsonPacer: { heldBytes: new FairShare(1) },
+  jsonSlicer: { heldBytes: new FairShare(1) },
   calls: {
     toFailure: (error: unknown): { code: number; message: string } => ({
       code: 2,

@@ -66,6 +66,9 @@ function setUp(changes = {}) {
     fetchKeys: provider.fetchKeys,
     write: (command) => Promise.resolve(apply(command)),
     isInCharge: () => provider.isInCharge,
+    onFatal: (error) => {
+      throw error;
+    },
   });
   const tokens = new SignedTokens({
     catalog,

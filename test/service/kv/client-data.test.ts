@@ -45,7 +45,7 @@ test('serves what the grant covers', async () => {
   });
 });
 
-test("a user's turn protects only what the user may write", async () => {
+test("a user's priority protects only what the user may write", async () => {
   const write = vi.spyOn(gateway, 'write');
   const holder = { database: 0, secret: '', subject: 'ada', read: [own, other], write: [own] };
   const grant = { ...defaultAccess, prefixes: new KeyPrefixes(holder, () => noIndexes) };
@@ -53,9 +53,9 @@ test("a user's turn protects only what the user may write", async () => {
     { key, versionstamp: undefined },
     countCheckOf(listOf(key), { count: 0, atLeast: false }),
   ]);
-  const turn = { id: 1, ageMs: 0, keepMs: 1, unprotected: [] };
-  await data.write(grant, { ...deletionOf(own), checks } as DataCommand, { deadline, turn });
-  expect(write.mock.lastCall?.[1].turn?.unprotected).toEqual([2, 3]);
+  const priority = { id: 1, ageMs: 0, keepMs: 1, unprotected: [] };
+  await data.write(grant, { ...deletionOf(own), checks } as DataCommand, { deadline, priority });
+  expect(write.mock.lastCall?.[1].priority?.unprotected).toEqual([2, 3]);
 });
 
 test.each<[string, (state: KeyReads) => unknown]>([

@@ -3,7 +3,7 @@ import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import { FairShare } from '../../../base/fair-share.ts';
 import { NoLeaderError } from '../../../api/errors.ts';
 import { SetBatcher, SetBatchers } from '../../../service/kv/set-batcher.ts';
-import type { RequestTimes } from '../../../service/index.ts';
+import type { RequestContext } from '../../../service/index.ts';
 import { writesInFlightMax } from '../../../api/limits.ts';
 import type { AtomicCommand, ClientCommand, CommandResult } from '../../../storage/index.ts';
 import { encodeKey, versionstampAt } from '../../../api/model/index.ts';
@@ -11,7 +11,7 @@ import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { startKvNode } from '../../support/rpc/kv-node.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const usual: RequestTimes = { deadline: asMonotonicMs(60_000) };
+const usual: RequestContext = { deadline: asMonotonicMs(60_000) };
 
 function set(key: number, valueBytes = 1): AtomicCommand {
   return atomic({
@@ -23,7 +23,7 @@ function open() {
   const clock = new ManualClock();
   const entries: {
     readonly command: ClientCommand;
-    readonly times: RequestTimes;
+    readonly times: RequestContext;
     readonly resolve: (result: CommandResult) => void;
     readonly reject: (error: unknown) => void;
   }[] = [];
@@ -119,7 +119,7 @@ test.each<[string, ClientCommand]>([
   expect(entries[2]?.command).toBe(command);
 });
 
-test.each<[string, AtomicCommand, RequestTimes]>([
+test.each<[string, AtomicCommand, RequestContext]>([
   ['the same key', set(2), usual],
   ['another database', { ...set(9), database: 1 }, usual],
   ['too many bytes', set(9, 65_536), usual],

@@ -131,7 +131,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-15: a turn holds back no rival',
-    file: 'service/kv/transaction-turns',
+    file: 'service/kv/transaction-priorities',
     find: `contender.disturbs(other.contender)`,
     replace: `false`,
     foundAs: 'A-15',

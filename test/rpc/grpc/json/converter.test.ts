@@ -6,7 +6,7 @@ import { formByField } from '../../../../protos/gen/json-fields.ts';
 import { KV } from '../../../../protos/gen/kv_json.ts';
 import { convertFields } from '../../../../rpc/codec/json-fields.ts';
 import { Converter } from '../../../../rpc/grpc/json/converter.ts';
-import { Pacer } from '../../../../rpc/json/pacer.ts';
+import { Slicer } from '../../../../rpc/json/slicer.ts';
 import { jsonRoutesOf } from '../../../../rpc/grpc/json/routes.ts';
 import { routesOf } from '../../../../rpc/grpc/routes.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
@@ -24,7 +24,7 @@ function slowConverter(): { converter: Converter; turn: () => void } {
     monotonic: () => asMonotonicMs(now++),
     soon: (callback: () => void) => void turns.push(callback),
   });
-  return { converter: new Converter(new Pacer(clock)), turn: () => turns.shift()?.() };
+  return { converter: new Converter(new Slicer(clock)), turn: () => turns.shift()?.() };
 }
 
 test('all calls share one slice of a turn, and a short one overtakes costly pages', async () => {
@@ -79,7 +79,7 @@ test.each([
 
 test('the audit log gets the encoded range of a refused deletion', () => {
   const clock = new ManualClock();
-  const route = jsonRoutesOf(routesOf([{ atomic: () => ({}) }]), clock, new Pacer(clock)).get(
+  const route = jsonRoutesOf(routesOf([{ atomic: () => ({}) }]), clock, new Slicer(clock)).get(
     KV.Atomic.path,
   );
   const request = KV.Atomic.request

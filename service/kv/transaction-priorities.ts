@@ -1,25 +1,26 @@
 /**
- * Gives a turn to a transaction that keeps losing (A-15). Its commit waits for the turn, and keeps the turn if it then
+ * Gives priority to a transaction that keeps losing (A-15). Its commit waits for priority, and keeps it if the commit then
  * conflicts. Until the transaction's next commit is proposed, the leader holds back *rivals*: commits with checks that may
- * change what the transaction checks. The checks still decide, so a turn may be lost or cut short at any time.
+ * change what the transaction checks. The checks still decide, so priority may be lost or cut short at any time.
  */
 import { limits } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand, Contender } from '../../storage/index.ts';
 import type { KvReads, Rivalry } from '../ports/gateway.ts';
 
 /** Limit on the work of finding one commit's blocker. Beyond it, the commit does not wait. */
 const workMax = 65_536;
 
-export type TurnEvents = {
-  /** Of a commit that uses a turn: no later commit can overtake it any more. */
+export type PriorityEvents = {
+  /** Of a commit that uses priority: no later commit can overtake it any more. */
   readonly onOrdered?: () => void;
-  /** Of a commit that has got a turn. */
+  /** Of a commit that has got priority. */
   readonly onSettled?: (hasLost: boolean) => void;
 };
 
-type Propose = (events?: TurnEvents) => void;
+type Propose = (events?: PriorityEvents) => void;
 
 type Commit = {
   readonly database: number;
@@ -27,11 +28,11 @@ type Commit = {
   readonly contender: Contender;
   /** When its transaction began. */
   readonly since: number;
-  /** Present while it has a turn, or waits for one. */
+  /** Present while it has priority, or waits for it. */
   claim: Claim | undefined;
   /** Present while it waits. */
   propose: Propose | undefined;
-  /** Ends its wait, and later its turn. */
+  /** Ends its wait, and later its priority. */
   timer: Timer | undefined;
 };
 
@@ -42,30 +43,30 @@ type Claim = {
   readonly blocked: Commit[];
 };
 
-type TurnsDeps = { readonly clock: Clock; readonly state: Pick<KvReads, 'trackedRanges'> };
+type Deps = { readonly clock: Clock; readonly state: Pick<KvReads, 'trackedRanges'> };
 
-export class TransactionTurns {
-  readonly #deps: TurnsDeps;
+export class TransactionPriorities {
+  readonly #deps: Deps;
   /** The commits with a claim, by database and by the claim's name. No map is empty. */
   readonly #claimants = new Map<number, Map<string, Commit>>();
   readonly #shares = new FairShare(limits.turnsMax);
 
-  constructor(deps: TurnsDeps) {
+  constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  /** Calls `propose` once: at once, or after a wait for turns. */
+  /** Calls `propose` once: at once, or after a wait for other transactions. */
   enter(
     command: AtomicCommand,
     user: string | undefined,
-    { waitMs, turn }: Rivalry,
+    { waitMs, priority }: Rivalry,
     propose: Propose,
   ): void {
     const { database } = command;
-    const { keepMs = 0, ageMs = 0, unprotected = [] } = turn ?? {};
+    const { keepMs = 0, ageMs = 0, unprotected = [] } = priority ?? {};
     if (keepMs === 0 && !this.#claimants.has(database)) return propose();
-    const name = `${turn?.id} ${user}`;
-    const earlier = turn && this.#claimants.get(database)?.get(name);
+    const name = `${priority?.id} ${user}`;
+    const earlier = priority && this.#claimants.get(database)?.get(name);
     if (earlier !== undefined && earlier.propose === undefined) {
       // With `keepMs`, this is a resent request.
       return propose(keepMs > 0 ? {} : { onOrdered: () => this.#endClaim(earlier) });
@@ -89,7 +90,7 @@ export class TransactionTurns {
     this.#advance(commit);
   }
 
-  /** Ends all turns, and proposes the waiting commits. */
+  /** Ends all priorities, and proposes the waiting commits. */
   flush(): void {
     const claimants = [...this.#claimants.values()].flatMap((each) => Array.from(each.values()));
     const blocked = claimants.flatMap((claimant) => this.#removeClaim(claimant));
@@ -99,11 +100,12 @@ export class TransactionTurns {
   #advance(commit: Commit): void {
     if (commit.propose === undefined) return;
     const blocker = this.#findBlocker(commit);
-    if (blocker === undefined) this.#release(commit);
-    else blocker.claim?.blocked.push(commit);
+    if (blocker === undefined) return this.#release(commit);
+    invariant(blocker.claim !== undefined, 'a commit waits for a claim that has ended');
+    blocker.claim.blocked.push(commit);
   }
 
-  /** A commit waits for turns, and for older commits that wait for a turn. So the waits form no cycle. */
+  /** A commit waits for commits that have priority, and for older commits that wait for priority. So the waits form no cycle. */
   #findBlocker(commit: Commit): Commit | undefined {
     const { contender, claim, user, since } = commit;
     let work = 0;
@@ -114,7 +116,7 @@ export class TransactionTurns {
       work += contender.workAgainst(other.contender) + other.contender.workAgainst(contender);
       if (work > workMax) return undefined;
       if (contender.disturbs(other.contender)) return other;
-      // The commit that uses a turn never waits, so it must not disturb a later turn.
+      // The commit that uses priority never waits, so it must not disturb a later claim.
       if (claim !== undefined && other.contender.disturbs(contender)) return other;
     }
     return undefined;

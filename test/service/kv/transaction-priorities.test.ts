@@ -13,7 +13,7 @@ beforeEach(async () => {
 
 const stale = (name) => ({ key: key(name), versionstamp: new Uint8Array(10) });
 const on = (name) => commitOf([stale(name)], mutation('set', [name], 1));
-const turnOf = (id, more = {}) => ({ id, ageMs: 0, keepMs: 1000, unprotected: [], ...more });
+const priorityOf = (id, more = {}) => ({ id, ageMs: 0, keepMs: 1000, unprotected: [], ...more });
 
 async function send(name, command, { leftMs = 10_000, ...times } = {}) {
   const { gateway, clock } = leader.node;
@@ -28,14 +28,14 @@ async function advance(ms) {
   await leader.idle();
 }
 
-test('a turn holds back only rivals with checks, until its holder has committed', async () => {
-  await send('claim', on('a'), { turn: turnOf(1) });
+test('priority holds back only rivals with checks, until its holder has committed', async () => {
+  await send('claim', on('a'), { priority: priorityOf(1) });
   await send('rival', on('a'));
   await send('plain', commitOf([], mutation('set', ['a'], 1)));
   await send('elsewhere', on('b'));
   await send('reader', commitOf([stale('a')], mutation('set', ['b'], 1)));
-  await send('resent claim', on('a'), { turn: turnOf(1) });
-  await send('use', on('a'), { turn: turnOf(1, { keepMs: 0 }) });
+  await send('resent claim', on('a'), { priority: priorityOf(1) });
+  await send('use', on('a'), { priority: priorityOf(1, { keepMs: 0 }) });
   expect(settled).toEqual([
     'claim',
     'plain',
@@ -47,27 +47,27 @@ test('a turn holds back only rivals with checks, until its holder has committed'
   ]);
 });
 
-test('the oldest transaction gets the next turn', async () => {
-  await send('first', on('a'), { turn: turnOf(1) });
-  await send('young', on('a'), { turn: turnOf(2, { ageMs: 10 }) });
-  await send('old', on('a'), { turn: turnOf(3, { ageMs: 500 }) });
-  await send('use', on('a'), { turn: turnOf(1, { keepMs: 0 }) });
+test('the oldest transaction gets priority next', async () => {
+  await send('first', on('a'), { priority: priorityOf(1) });
+  await send('young', on('a'), { priority: priorityOf(2, { ageMs: 10 }) });
+  await send('old', on('a'), { priority: priorityOf(3, { ageMs: 500 }) });
+  await send('use', on('a'), { priority: priorityOf(1, { keepMs: 0 }) });
   expect(settled).toEqual(['first', 'use', 'old']);
 });
 
-test('a commit that asks for a turn and succeeds keeps none', async () => {
+test('a commit that asks for priority and succeeds keeps none', async () => {
   const absent = { key: key('a'), versionstamp: undefined };
-  await send('claim', commitOf([absent], mutation('set', ['a'], 1)), { turn: turnOf(1) });
+  await send('claim', commitOf([absent], mutation('set', ['a'], 1)), { priority: priorityOf(1) });
   await send('rival', on('a'));
   expect(settled).toEqual(['claim', 'rival']);
 });
 
 test.each([
-  ['the turn', 300, 10_000, 300],
+  ['the priority', 300, 10_000, 300],
   ['the limit', 60_000, 10_000, limits.turnMsMax],
   ['half of a short deadline', 1000, 400, 200],
 ])('beside a dead holder, a rival waits for %s', async (_, keepMs, leftMs, waitMs) => {
-  await send('claim', on('a'), { turn: turnOf(1, { keepMs }) });
+  await send('claim', on('a'), { priority: priorityOf(1, { keepMs }) });
   await send('rival', on('a'), { leftMs });
   await advance(waitMs - 1);
   expect(settled).toEqual(['claim']);
@@ -75,21 +75,23 @@ test.each([
   expect(settled).toEqual(['claim', 'rival']);
 });
 
-test("a user's turn holds up neither the backend nor unprotected keys", async () => {
+test("a user's priority holds up neither the backend nor unprotected keys", async () => {
   const claim = commitOf([stale('a'), stale('b')], mutation('set', ['a'], 1));
-  await send('claim', claim, { user: 'ada', turn: turnOf(1, { unprotected: [1] }) });
+  await send('claim', claim, { user: 'ada', priority: priorityOf(1, { unprotected: [1] }) });
   await send('backend', on('a'));
   await send('unprotected', on('b'), { user: 'bob' });
-  await send('same id', on('a'), { user: 'bob', turn: turnOf(1, { keepMs: 0 }) });
+  await send('same id', on('a'), { user: 'bob', priority: priorityOf(1, { keepMs: 0 }) });
   expect(settled).toEqual(['claim', 'backend', 'unprotected']);
 });
 
-test('a turn on a range of an index lets writes elsewhere in the index pass', async () => {
+test('priority on a range of an index lets writes elsewhere in the index pass', async () => {
   const [one, two] = [
     await leader.list(['room', 1], ['room', 2]),
     await leader.list(['room', 2], ['room', 3]),
   ];
-  await send('claim', commitOf([one, stale('a')], setUser(1, { room: 1 })), { turn: turnOf(1) });
+  await send('claim', commitOf([one, stale('a')], setUser(1, { room: 1 })), {
+    priority: priorityOf(1),
+  });
   await send('enters', commitOf([stale('b')], setUser(2, { room: 1 })));
   await send('has listed', commitOf([one], setUser(3, { room: 9 })));
   await send('elsewhere', commitOf([two], setUser(4, { room: 2 })));
@@ -97,8 +99,8 @@ test('a turn on a range of an index lets writes elsewhere in the index pass', as
 });
 
 test("a peer's question for the end of the log leaves no commit waiting", async () => {
-  await send('claim', on('a'), { turn: turnOf(1) });
-  await send('second', on('a'), { turn: turnOf(2, { ageMs: 5 }) });
+  await send('claim', on('a'), { priority: priorityOf(1) });
+  await send('second', on('a'), { priority: priorityOf(2, { ageMs: 5 }) });
   await send('rival', on('a'));
   await leader.node.run(leader.node.gateway.logEnd());
   await send('later', on('a'));

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Pacer, type Steps } from '../../../rpc/json/pacer.ts';
+import { Slicer, type Steps } from '../../../rpc/json/slicer.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 test('costly conversions take turns with each other and with the event loop', async () => {
   const clock = new ManualClock();
-  const pacer = new Pacer(clock);
+  const slicer = new Slicer(clock);
   const order: string[] = [];
   function* convert(name: string): Steps<string> {
     for (let step = 0; step < 3; step += 1) {
@@ -16,8 +16,8 @@ test('costly conversions take turns with each other and with the event loop', as
     return name;
   }
   const results = Promise.all([
-    pacer.run({ database: 0 }, convert('a')),
-    pacer.run({ database: 0 }, convert('b')),
+    slicer.run({ database: 0 }, convert('a')),
+    slicer.run({ database: 0 }, convert('b')),
   ]);
   await clock.run();
   expect(await results).toEqual(['a', 'b']);
@@ -26,14 +26,14 @@ test('costly conversions take turns with each other and with the event loop', as
 
 test("a conversion does not wait for another database's backlog", async () => {
   const clock = new ManualClock();
-  const pacer = new Pacer(clock);
+  const slicer = new Slicer(clock);
   const order: number[] = [];
   function* convert(database: number): Steps<void> {
     clock.jump(20);
     order.push(database);
     yield;
   }
-  for (const database of [1, 1, 1, 1, 1, 2]) void pacer.run({ database }, convert(database));
+  for (const database of [1, 1, 1, 1, 1, 2]) void slicer.run({ database }, convert(database));
   await clock.run();
   expect(order).toEqual([1, 1, 2, 1, 1, 1]);
 });

@@ -1,4 +1,4 @@
-/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases and users take turns. */
+/** Lets all conversions of a node share short slices of the event loop, so that Raft's messages pass between them. Databases and users wait in a fair queue. */
 import { limits } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
@@ -10,7 +10,7 @@ export type Steps<T> = Generator<undefined, T, undefined>;
 
 const sliceMs = 5;
 
-export class Pacer {
+export class Slicer {
   /** The bytes of the results that wait to be converted. */
   readonly heldBytes: FairShare;
   readonly #clock: Clock;
