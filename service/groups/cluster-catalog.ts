@@ -26,9 +26,9 @@ import {
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import { isInRegion, type GroupContext } from './context.ts';
 import type { GroupLinks } from './links.ts';
-import type { Survey } from './projection.ts';
+import type { Survey } from './balancing/projection.ts';
 import type { Routing } from './routing.ts';
-import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './survey.ts';
+import { describeGroups, surveyMsMax, takeSurvey, withDirectory } from './balancing/survey.ts';
 
 /** All calls reject with a `KvorumError`. */
 export class ClusterCatalog {

@@ -39,7 +39,7 @@ import type { Gateway } from '../ports/gateway.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { stopAdvice } from '../../base/pinned-messages.ts';
 import { Wakeup } from '../../base/waits.ts';
-import { LocationIndex, type Locations } from './locations.ts';
+import { LocationIndex, type Locations } from './directory/locations.ts';
 
 export const groupDefaults = {
   /** The records of one batch of a move. */

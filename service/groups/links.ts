@@ -14,7 +14,7 @@ import { groupWire as wire, isNewerGroup } from '../../storage/index.ts';
 import { findResponseProblem, versionOfRequest } from './call-checks.ts';
 import { versionShownBy } from './older-groups.ts';
 import type { GroupContext } from './context.ts';
-import { checkWitness, publicIdOf, yieldToSuccessor } from './fencing.ts';
+import { checkWitness, publicIdOf, yieldToSuccessor } from './recovery/fencing.ts';
 
 /** Never rejects. `wasSent` is false only if the node cannot have received the request. */
 export type CallGroupNode = (

@@ -30,7 +30,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-4: the source keeps the sessions',
-    file: 'service/groups/mover',
+    file: 'service/groups/moves/mover',
     find: `[...page.records.keys()]`,
     replace: `[...page.records.keys()].filter((key) => key[0] !== 's')`,
     groups: true,
@@ -46,7 +46,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-5: the source unseals on a timeout',
-    file: 'service/groups/mover',
+    file: 'service/groups/moves/mover',
     find: `mustAsk ? await asked :`,
     replace: `mustAsk ? await asked.catch(() => ({ outcome: 'done' })) :`,
     groups: true,
@@ -73,7 +73,7 @@ export const groupMutants: readonly SimMutant[] = [
     file: steps,
     find: `this.#at.now < sealedMs`,
     replace: `false`,
-    also: { file: 'service/groups/receiver', find: `earlyMs > 0`, replace: `false` },
+    also: { file: 'service/groups/moves/receiver', find: `earlyMs > 0`, replace: `false` },
     groups: true,
     seedsMax: 100,
   },
@@ -135,7 +135,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-15: a group drops a database that an older first group lacks',
-    file: 'service/groups/drop-orders',
+    file: 'service/groups/directory/drop-orders',
     find: `holdsData && !isOrdered`,
     replace: `false`,
     also: trustsEveryVersion,
@@ -144,7 +144,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-11: the source deletes its copy before the backups have the move',
-    file: 'service/groups/kept-copy',
+    file: 'service/groups/moves/kept-copy',
     find: `hasShipped && inspection.isBackedUp`,
     replace: `true`,
     ...withBackups,
@@ -160,7 +160,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-18: a group raises its cluster version above that of the first group',
-    file: 'service/groups/version-ceiling',
+    file: 'service/groups/directory/version-ceiling',
     find: `latestClusterVersion : this.#firstVersion`,
     replace: `latestClusterVersion : latestClusterVersion`,
     groups: true,
@@ -211,7 +211,7 @@ export const groupMutants: readonly SimMutant[] = [
   },
   {
     rule: 'Z-20: a forced move serves an empty database unasked',
-    file: 'service/groups/database-admin',
+    file: 'service/groups/directory/database-admin',
     find: `startsEmpty ? 'empty' : 'restore'`,
     replace: `'empty'`,
     ...inRecoveries,

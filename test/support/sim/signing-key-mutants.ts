@@ -22,7 +22,7 @@ const mutants: readonly Omit<SimMutant, 'seedsMax'>[] = [
   },
   {
     rule: "U-2: a change of signing keys is acknowledged before the database's group has it",
-    file: 'service/groups/database-admin',
+    file: 'service/groups/directory/database-admin',
     find: `return holders.includes(number);`,
     replace: `return false;`,
     groups: true,
