@@ -3,9 +3,9 @@
  * limits and drains on stop. Databases share the limits; a share per connection would only make a client open more.
  */
 import { ClientServices, type ClientServicesDeps } from './client-services.ts';
-import { limits, kvMethods } from '../../api/index.ts';
+import { kvMethods } from '../../api/index.ts';
 import type { NodeHealth } from '../../api/index.ts';
-import { administration, capacityOf } from '../../base/fair-share.ts';
+import { administration } from '../../base/fair-share.ts';
 import { isAdministration } from './administration.ts';
 import { HealthService } from './health-service.ts';
 import {
@@ -18,6 +18,7 @@ import {
   type ServerBounds,
   type TlsIdentity,
 } from '../../net/index.ts';
+import { clientPortBounds } from '../http/limits.ts';
 import { identifyHandler } from './identify-service.ts';
 import { overloadError } from './overload.ts';
 import { reflectionHandlers } from './reflection-service.ts';
@@ -57,23 +58,13 @@ export const healthNames: readonly string[] = ['', kvServiceName, eventualName];
 export type GrpcServerKind = 'own' | 'library';
 
 export const grpcBounds: ServerBounds = {
-  connectionsMax: capacityOf(limits.connectionsMax),
+  ...clientPortBounds,
   evictsWhenFull: true,
-  streamsPerConnectionMax: limits.streamsPerConnectionMax,
   resetsMax: 8192,
   streamWindowBytes: 256 * 1024,
   connectionWindowBytes: 1024 * 1024,
-  callsMax: limits.callsInFlightMax,
-  requestBytesMax: limits.arrivingBytesMax,
-  messageBytesMax: limits.requestBytesMax,
-  responseBytesMax: limits.callBytesInFlightMax,
-  smallResponseBytesMax: limits.smallResponseBytesMax,
-  arrivalMsMax: limits.arrivalMsMax,
   // Clients keep idle connections for later use.
   idleMsMax: Infinity,
-  unreadMsMax: limits.unreadMsMax,
-  keepaliveIntervalMs: limits.keepaliveIntervalMs,
-  keepaliveTimeoutMs: limits.keepaliveTimeoutMs,
 };
 
 export class KvorumServer {

@@ -11,26 +11,31 @@ export type HttpBounds = Http1Bounds & {
 
 const unreadyMsMax = 3000;
 
-export const httpBounds: HttpBounds = {
+/** The gRPC port has these too. */
+export const clientPortBounds = {
   connectionsMax: capacityOf(limits.connectionsMax),
-  evictsWhenFull: false,
   // Each watch holds a stream, and Deno uses one connection.
   streamsPerConnectionMax: limits.streamsPerConnectionMax,
-  resetsMax: 2000,
-  // A request needs no credit, which on a slow link could wait behind a large response until the request counts as stalled.
-  streamWindowBytes: limits.requestBytesMax,
-  connectionWindowBytes: 2 * limits.requestBytesMax,
   callsMax: limits.callsInFlightMax,
   requestBytesMax: limits.arrivingBytesMax,
   messageBytesMax: limits.requestBytesMax,
   responseBytesMax: limits.callBytesInFlightMax,
   smallResponseBytesMax: limits.smallResponseBytesMax,
   arrivalMsMax: limits.arrivalMsMax,
-  // Deno reconnects transparently.
-  idleMsMax: 600_000,
   unreadMsMax: limits.unreadMsMax,
   keepaliveIntervalMs: limits.keepaliveIntervalMs,
   keepaliveTimeoutMs: limits.keepaliveTimeoutMs,
+};
+
+export const httpBounds: HttpBounds = {
+  ...clientPortBounds,
+  evictsWhenFull: false,
+  resetsMax: 2000,
+  // A request needs no credit, which on a slow link could wait behind a large response until the request counts as stalled.
+  streamWindowBytes: limits.requestBytesMax,
+  connectionWindowBytes: 2 * limits.requestBytesMax,
+  // Deno reconnects transparently.
+  idleMsMax: 600_000,
   headBytesMax: 16_384,
   // Longer than clients' own idle timeouts: 4 s in Node.js, 15 s in Python.
   keepAliveMs: 75_000,

@@ -45,6 +45,17 @@ test('commands round-trip and are copied', () => {
   expect(plain).toEqual(commands);
 });
 
+test('priority travels in the released field `turn`', () => {
+  const priority = { id: 7, ageMs: 5, keepMs: 100, unprotected: [1] };
+  const rivalry = { waitMs: 20, priority };
+  const bytes = encodeForwardCommands([
+    { id: 1, term: asTerm(3), command: Uint8Array.of(1), user: undefined, rivalry },
+  ]);
+  const sent = wire.ForwardRequest.decode(bytes).commands?.commands[0];
+  expect(sent?.rivalry).toEqual({ waitMs: 20, turn: priority });
+  expect(decodeForward(bytes)).toMatchObject({ commands: [{ rivalry }] });
+});
+
 test('an empty command is preserved', () => {
   const bytes = wire.ForwardRequest.encode({ commands: { commands: [{ id: 1, term: 2 }] } });
   const content = decodeForward(bytes.finish());
