@@ -10,22 +10,22 @@ import { KvorumError } from '../../base/errors.ts';
 import { encodeCommandResult, provesStale, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
-import type { CheckIn } from './check-in.ts';
-import { compareCopy } from './comparison.ts';
+import type { CheckIn } from './recovery/check-in.ts';
+import { compareCopy } from './moves/comparison.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
-import type { DatabaseAdmin } from './database-admin.ts';
-import { servePull } from './directory-copy.ts';
-import { relist } from './directory-merge.ts';
-import type { DirectoryWriter } from './directory-writer.ts';
-import type { DirectoryFollower } from './follower.ts';
-import type { GroupAdmin, LeaderCall } from './group-admin.ts';
+import type { DatabaseAdmin } from './directory/database-admin.ts';
+import { servePull } from './directory/directory-copy.ts';
+import { relist } from './recovery/directory-merge.ts';
+import type { DirectoryWriter } from './directory/directory-writer.ts';
+import type { DirectoryFollower } from './directory/follower.ts';
+import type { GroupAdmin, LeaderCall } from './directory/group-admin.ts';
 import { isRequestCode, type GroupLinks } from './links.ts';
-import type { LoadReporter } from './load-report.ts';
-import { inspect, receiveStep } from './receiver.ts';
-import { commitSwap, describeLoaded, requireSpaceToLoad } from './restores.ts';
-import type { Reconnection } from './reconnection.ts';
-import { checkWitness, findSuccessorOf, publicIdOf } from './fencing.ts';
-import type { VersionCeiling } from './version-ceiling.ts';
+import type { LoadReporter } from './balancing/load-report.ts';
+import { inspect, receiveStep } from './moves/receiver.ts';
+import { commitSwap, describeLoaded, requireSpaceToLoad } from './recovery/restores.ts';
+import type { Reconnection } from './recovery/reconnection.ts';
+import { checkWitness, findSuccessorOf, publicIdOf } from './recovery/fencing.ts';
+import type { VersionCeiling } from './directory/version-ceiling.ts';
 
 export type GroupParts = {
   readonly context: GroupContext;
@@ -215,7 +215,7 @@ async function serveMember(
     result: encodeCommandResult(
       await (isOfDirectory
         ? parts.databases.write(command, call)
-        : context.deps.gateway.write(command, call)),
+        : context.deps.gateway.write(command, { deadline: call.deadline, user: undefined })),
     ),
   };
 }
