@@ -139,7 +139,7 @@ export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { findLoadShortage, measureDatabase } from './kv/load/load-space.ts';
-export { versionToLoad } from './kv/load/load-version.ts';
+export { featuresToLoad } from './kv/load/load-version.ts';
 export { countOverdue, readForLoad, type LoadPart } from './kv/load/load-source.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
 export { recordKinds } from './kv/records/kinds.ts';

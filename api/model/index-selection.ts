@@ -4,7 +4,7 @@ import { classOf, isA, toObject } from '../../base/realms.ts';
 import type { ICreateIndexRequest } from '../../protos/gen/index.ts';
 import { indexDepthMax, indexLeadingPartsMax } from './index-limits.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
-import { featureVersions } from './version.ts';
+import type { Features } from './version.ts';
 
 export type IndexCondition = {
   readonly field: string;
@@ -33,10 +33,9 @@ export function isSelective({ depth, leadingParts, where = [] }: IndexSelection)
   return depth !== undefined || leadingParts !== undefined || where.length > 0;
 }
 
-/** Returns the lowest cluster version that can have the index. */
-export function versionOfIndex(index: IndexSelection): number {
-  if (index.leadingParts !== undefined) return featureVersions.leadingParts;
-  return isSelective(index) ? featureVersions.selectiveIndexes : featureVersions.indexes;
+export function featuresOfIndex(index: IndexSelection): Features {
+  const hasLeading = index.leadingParts !== undefined;
+  return ['indexes', isSelective(index) && 'selectiveIndexes', hasLeading && 'leadingParts'];
 }
 
 /** Returns a copy in canonical form, without the properties that select nothing. */

@@ -3,7 +3,7 @@ import type { ISetIssuerRequest } from '../../protos/gen/signing.ts';
 import type { PublicSigningKey } from './catalog.ts';
 import { hasRules, canonicalRules, validateRules, type ClaimRules } from './claim-rules.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
-import { featureVersions } from './version.ts';
+import type { Features } from './version.ts';
 
 /** For each database. Apply enforces this limit, so changing it needs a new cluster version. */
 export const issuersMax = 4;
@@ -77,11 +77,9 @@ export function bytesOfKeys(keys: Issuer['keys']): number {
   return new TextEncoder().encode(texts.join('')).length + 10 * keys.length;
 }
 
-/** Returns the lowest cluster version that can commit these settings. */
-export function versionOfIssuer({ keys, rules }: Pick<Issuer, 'keys' | 'rules'>): number {
-  if (rules !== undefined) return featureVersions.claimRules;
+export function featuresOfIssuer({ keys, rules }: Pick<Issuer, 'keys' | 'rules'>): Features {
   const isLarge = bytesOfKeys(keys) > issuerKeyBytesMax / issuersMax;
-  return isLarge ? featureVersions.largeKeySets : featureVersions.issuers;
+  return ['issuers', rules !== undefined && 'claimRules', isLarge && 'largeKeySets'];
 }
 
 /** Whoever could alter the response could sign in as any user. */

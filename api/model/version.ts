@@ -8,6 +8,8 @@ export const latestClusterVersion = 6;
 
 /** The first cluster version of each feature (N-6). A released number never changes. */
 export const featureVersions = {
+  firstRelease: firstClusterVersion,
+
   continuousBackup: 2,
   deleteRange: 2,
   /** Every member states its cluster to clients. */
@@ -69,6 +71,9 @@ export const featureVersions = {
   signingKeys: 4,
   /** Each database has a share of the stored tokens, and a revoked token takes none of it. */
   tokenShares: 4,
+  liveLists: 4,
+  /** Checks can be evaluated without a commit. */
+  validation: 4,
 
   boundedIncrement: 5,
   /** The lease of an ordered message is in the log (A-17). */
@@ -101,6 +106,8 @@ export const featureVersions = {
   leadingParts: 5,
   /** A database may trust the tokens of an identity provider (U-6). */
   issuers: 5,
+  /** Several reads may share a view (A-14). */
+  views: 5,
 
   /** A commit may name the commits that must be executed first (A-20). */
   predecessors: 6,
@@ -113,3 +120,16 @@ export const featureVersions = {
   /** The issuers of a database share a bound on their keys, so one key set may take more than a quarter. */
   largeKeySets: 6,
 } as const;
+
+export type FeatureName = keyof typeof featureVersions;
+
+/** The features that a request uses, in any order. `false` stands for none, as in `[isLarge && 'largeKeySets']`. */
+export type Features<Name extends FeatureName = FeatureName> = readonly (Name | false)[];
+
+/** Returns the lowest cluster version that has all of `features`. */
+export function versionFor(features: Features): number {
+  let version = firstClusterVersion;
+  for (const name of features)
+    if (name !== false) version = Math.max(version, featureVersions[name]);
+  return version;
+}

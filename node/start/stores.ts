@@ -143,7 +143,7 @@ async function openNodeStores(
         ),
         changeLogAgeMsMax: settings.changeLogAgeMsMax,
         scalesFiles: settings.followsData,
-        isSalvaged: dataDir.isSalvaged,
+        toleratesDamage: dataDir.isSalvaged,
         ...limits?.stateMachine,
       },
       segmentBytes: room.budget.fileBytes,

@@ -1,6 +1,6 @@
 /** Finds what a node of an older release would misread in a request, so that the entry node can name the cause (N-9). */
 import { indexMethods, kvMethods, queueMethods, signingKeyMethods } from '../../api/index.ts';
-import { featureVersions } from '../../api/model/index.ts';
+import { versionFor, type Features } from '../../api/model/index.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import { Indexes } from '../../protos/gen/index_json.ts';
 import { Consistency, MutationKind } from '../../protos/gen/kv.ts';
@@ -10,118 +10,105 @@ import { hasDenoForms, parseTiming } from '../../storage/index.ts';
 import { decodeRequest } from '../codec/messages.ts';
 import type { Feature } from './ports.ts';
 
-type FindFeature = (request: Uint8Array, isJson: boolean) => Feature | undefined;
+const names = {
+  boundedIncrement: 'an increment with bounds',
+  claimRules: 'a rule about claims',
+  countChecks: 'a check of a count',
+  denoCronForms: 'this cron expression',
+  importRecords: 'an import record',
+  issuers: 'an issuer',
+  leadingParts: 'an index with leading parts',
+  liveLists: 'a live list',
+  orderedSchedules: 'a schedule with an ordering key',
+  orderingKeys: 'an ordering key',
+  predecessors: 'a predecessor of a commit',
+  rangeChecks: 'a range check',
+  selectiveIndexes: 'an index with depth or where',
+  signingKeys: 'a signing key',
+  validation: 'a validation of checks',
+  views: 'a read in a view',
+} as const;
+
+type Named = Features<keyof typeof names>;
+type FindFeatures = (request: Uint8Array, isJson: boolean) => Named;
+type Decodable<Request> = Parameters<typeof decodeRequest<Request>>[0];
 
 const { Atomic, AtomicOnce, Get, List, Validate, WatchList } = kvMethods;
 const { CreateIndex } = indexMethods;
 const { SetSchedule } = queueMethods;
 const { SetIssuer } = signingKeyMethods;
 
-const countCheck = { name: 'a check of a count', version: featureVersions.countChecks };
-const view = { name: 'a read in a view', version: 5 };
+/** Gives `find` the request, decoded from its binary or its JSON form. */
+function decoding<Binary, Json>(
+  method: Decodable<Binary>,
+  { request }: Pick<Decodable<Json>, 'request'>,
+  find: (request: Binary | Json) => Named,
+): FindFeatures {
+  return (bytes, isJson) =>
+    find(isJson ? decodeRequest({ ...method, request }, bytes) : decodeRequest(method, bytes));
+}
 
-const inGet: FindFeature = (request, isJson) => {
-  const { consistency } = isJson
-    ? decodeRequest({ ...Get, request: KV.Get.request }, request)
-    : decodeRequest(Get, request);
-  return consistency === Consistency.CONSISTENCY_VIEW ? view : undefined;
-};
+function inRead({ consistency }: { readonly consistency: Consistency | undefined }): Named {
+  return [consistency === Consistency.CONSISTENCY_VIEW && 'views'];
+}
 
-const inList: FindFeature = (request, isJson) => {
-  const { consistency } = isJson
-    ? decodeRequest({ ...List, request: KV.List.request }, request)
-    : decodeRequest(List, request);
-  return consistency === Consistency.CONSISTENCY_VIEW ? view : undefined;
-};
+const inValidation = decoding(Validate, KV.Validate, ({ checks }) => [
+  'validation',
+  checks.some(({ count }) => count !== undefined) && 'countChecks',
+]);
 
-const inValidation: FindFeature = (request, isJson) => {
-  const { checks } = isJson
-    ? decodeRequest({ ...Validate, request: KV.Validate.request }, request)
-    : decodeRequest(Validate, request);
-  const hasCount = checks.some(({ count }) => count !== undefined);
-  return hasCount ? countCheck : { name: 'a validation of checks', version: 4 };
-};
+const inCommit = decoding(Atomic, KV.Atomic, ({ checks, mutations, enqueues }) => [
+  checks.some(({ after }) => after !== undefined) && 'predecessors',
+  mutations.some(({ kind }) => kind === MutationKind.MUTATION_KIND_BOUNDED_INCREMENT) &&
+    'boundedIncrement',
+  checks.some(({ count }) => count !== undefined) && 'countChecks',
+  checks.some(({ range }) => range !== undefined) && 'rangeChecks',
+  enqueues.some(({ orderingKey }) => orderingKey !== '') && 'orderingKeys',
+]);
 
-const inCommit: FindFeature = (request, isJson) => {
-  const { checks, mutations, enqueues } = isJson
-    ? decodeRequest({ ...Atomic, request: KV.Atomic.request }, request)
-    : decodeRequest(Atomic, request);
-  if (checks.some(({ after }) => after !== undefined))
-    return { name: 'a predecessor of a commit', version: featureVersions.predecessors };
-  if (mutations.some(({ kind }) => kind === MutationKind.MUTATION_KIND_BOUNDED_INCREMENT))
-    return { name: 'an increment with bounds', version: featureVersions.boundedIncrement };
-  if (checks.some(({ count }) => count !== undefined)) return countCheck;
-  if (checks.some(({ range }) => range !== undefined))
-    return { name: 'a range check', version: featureVersions.rangeChecks };
-  return enqueues.some(({ orderingKey }) => orderingKey !== '')
-    ? { name: 'an ordering key', version: featureVersions.orderingKeys }
-    : undefined;
-};
+const inIndex = decoding(CreateIndex, Indexes.CreateIndex, ({ selection }) => [
+  selection !== undefined && 'selectiveIndexes',
+  selection?.leading !== undefined && 'leadingParts',
+]);
 
-const inIndex: FindFeature = (request, isJson) => {
-  const { selection } = isJson
-    ? decodeRequest({ ...CreateIndex, request: Indexes.CreateIndex.request }, request)
-    : decodeRequest(CreateIndex, request);
-  if (selection?.leading !== undefined)
-    return { name: 'an index with leading parts', version: featureVersions.leadingParts };
-  return (
-    selection && { name: 'an index with depth or where', version: featureVersions.selectiveIndexes }
-  );
-};
-
-const inSchedule: FindFeature = (request, isJson) => {
-  const { schedule } = isJson
-    ? decodeRequest({ ...SetSchedule, request: Queue.SetSchedule.request }, request)
-    : decodeRequest(SetSchedule, request);
+const inSchedule = decoding(SetSchedule, Queue.SetSchedule, ({ schedule }) => {
   const { cron = '', orderingKey = '' } = schedule ?? {};
-  if (orderingKey !== '')
-    return { name: 'a schedule with an ordering key', version: featureVersions.orderedSchedules };
+  if (orderingKey !== '') return ['orderedSchedules'];
   const isValid = typeof parseTiming({ cron, timeZone: 'UTC' }) !== 'string';
-  return isValid && hasDenoForms(cron)
-    ? { name: 'this cron expression', version: featureVersions.denoCronForms }
-    : undefined;
-};
-
-const signingKey: FindFeature = () => ({
-  name: 'a signing key',
-  version: featureVersions.signingKeys,
+  return [isValid && hasDenoForms(cron) && 'denoCronForms'];
 });
 
-const issuer: FindFeature = () => ({ name: 'an issuer', version: featureVersions.issuers });
-
-const inIssuer: FindFeature = (request, isJson) => {
-  const { rules } = decodeRequest(SetIssuer, request);
-  return rules
-    ? { name: 'a rule about claims', version: featureVersions.claimRules }
-    : issuer(request, isJson);
-};
-
-const importRecord: FindFeature = () => ({
-  name: 'an import record',
-  version: featureVersions.importRecords,
-});
+const inIssuer: FindFeatures = (request) => [
+  'issuers',
+  decodeRequest(SetIssuer, request).rules !== undefined && 'claimRules',
+];
 
 /** By the path of the method's binary form. */
-const finders = new Map<string, FindFeature>([
+const finders = new Map<string, FindFeatures>([
   [Atomic.path, inCommit],
   [AtomicOnce.path, inCommit],
   [CreateIndex.path, inIndex],
   [SetSchedule.path, inSchedule],
-  [Get.path, inGet],
-  [List.path, inList],
+  [Get.path, decoding(Get, KV.Get, inRead)],
+  [List.path, decoding(List, KV.List, inRead)],
   [Validate.path, inValidation],
-  [kvMethods.GetImportRecord.path, importRecord],
-  [kvMethods.SetImportRecord.path, importRecord],
-  [WatchList.path, () => ({ name: 'a live list', version: 4 })],
+  [kvMethods.GetImportRecord.path, () => ['importRecords']],
+  [kvMethods.SetImportRecord.path, () => ['importRecords']],
+  [WatchList.path, () => ['liveLists']],
   ...Object.entries(signingKeyMethods).map(
-    ([name, { path }]) => [path, name.includes('Issuer') ? issuer : signingKey] as const,
+    ([name, { path }]) =>
+      [path, (): Named => [name.includes('Issuer') ? 'issuers' : 'signingKeys']] as const,
   ),
   [SetIssuer.path, inIssuer],
 ]);
 
+/** Returns the first of the request's newest features. */
 export function featureOf(path: string, request: Uint8Array, isJson: boolean): Feature | undefined {
   try {
-    return finders.get(path)?.(request, isJson);
+    const used = (finders.get(path)?.(request, isJson) ?? []).filter((name) => name !== false);
+    const version = versionFor(used);
+    const newest = used.find((name) => versionFor([name]) === version);
+    return newest && { name: names[newest], version };
   } catch (error) {
     // The owner says what is wrong with the request.
     return ignoreFailure(error);

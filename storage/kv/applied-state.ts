@@ -11,6 +11,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import { readThreads } from '../../base/read-threads.ts';
 import { TimeSlice } from '../../base/time-slice.ts';
+import { nextTurn } from '../../base/waits.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { TablesCheck } from '../engine/table-check.ts';
@@ -46,7 +47,6 @@ import { ValueChecksums } from './memtable/value-checksums.ts';
 import { Memtable, type Version } from './memtable/memtable.ts';
 import type { CacheWriter } from './read/caching-scan.ts';
 import type { OpenViews } from './read/open-views.ts';
-import type { QueueChanges } from './queue/queue-changes.ts';
 import type { EncodedRange, StateView, ViewSource } from './read/reader.ts';
 import { findInMemtables, spanOf } from './read/reader.ts';
 import type { RecordText, StoredEntry } from './model/record.ts';
@@ -54,9 +54,7 @@ import { decodeRecord, isExpired } from './model/record.ts';
 import { RowCache } from './read/row-cache.ts';
 import { ShadowedRuns } from './read/shadowed-runs.ts';
 import { StateHash } from './state-hash.ts';
-import type { WatchedKeys } from './changes/watched-keys.ts';
-import type { WatchedPages } from './changes/watched-pages.ts';
-import type { WatchedRanges } from './changes/watched-ranges.ts';
+import type { Watchers } from './changes/watchers.ts';
 import type { Span } from './read/range-scan.ts';
 import type { KnownSizes } from './usage/known-sizes.ts';
 import { IndexProgress } from './indexes/index-progress.ts';
@@ -74,13 +72,7 @@ export type AppliedStateOptions = StoredStateOptions & {
   readonly spanRecords?: number;
 };
 
-export type AppliedStateDeps = StoredStateDeps & {
-  /** These four are notified of applied writes. */
-  readonly watchedKeys: WatchedKeys;
-  readonly queueChanges: QueueChanges;
-  readonly watchedRanges: WatchedRanges;
-  readonly watchedPages: WatchedPages;
-};
+export type AppliedStateDeps = StoredStateDeps & { readonly watchers: Watchers };
 
 /** The active memtable, then the frozen one while a checkpoint is in progress. */
 type Memtables = readonly [Memtable] | readonly [Memtable, Memtable];
@@ -114,7 +106,7 @@ export class AppliedState {
   readonly #hash: StateHash;
   readonly #views: OpenViews;
   readonly #cacheBytesMax: number;
-  readonly #isSalvaged: boolean;
+  readonly #toleratesDamage: boolean;
   readonly #rows: RowCache;
   /** One per encoding. */
   readonly #lists: ListCache[] = [];
@@ -133,7 +125,7 @@ export class AppliedState {
 
   private constructor(options: AppliedStateOptions, deps: AppliedStateDeps, stored: StoredState) {
     this.#cacheBytesMax = options.cacheBytesMax;
-    this.#isSalvaged = options.isSalvaged === true;
+    this.#toleratesDamage = options.toleratesDamage === true;
     this.coldReads = new ColdReads(
       { fetchesMax: readThreads.countMax, heldBytesMax: options.cacheBytesMax },
       { engine: stored.engine, findRecent: this.findRecent, clock: deps.clock },
@@ -233,7 +225,9 @@ export class AppliedState {
       index === this.#applied.index + 1,
       () => `apply of entry ${index} after entry ${this.#applied.index}`,
     );
-    const { watchedKeys, watchedRanges, watchedPages, queueChanges } = this.#deps;
+    const { watchers } = this.#deps;
+
+    // Execute. Until the phase Store, reads see the records from before the entry.
     const now = laterOf(stampedAt, this.#applied.now);
     const writes = this.#writes;
     const hasStubs = this.clusterVersion >= featureVersions.valueStubs;
@@ -246,13 +240,16 @@ export class AppliedState {
         : executeCommand(command, { index, term, now }, this.executor);
     const { result, deletedRanges, unreported } = effects;
     for (const [key, record] of effects.writes) writes.add(key, record);
-    watchedKeys.onApplied(writes.keys);
-    watchedRanges.onApplied(writes.keys);
+
+    // Report. The unreported writes are added afterwards, or change feeds would show them as a client's writes.
+    watchers.onReported(writes.keys);
     const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
     this.changeLog.onApplied(index, { result, writes, deletedRanges }, areSeparate);
     if (deletedRanges !== undefined) this.#onRangesDeleted(deletedRanges, index);
     if (this.executor.indexes.set !== indexes) this.#onIndexesChanged(indexes);
     if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
+
+    // Store. Usage comes first, because it subtracts the size of each record that the memtable is about to hide.
     if (command !== undefined) this.#trackUsage(command, index);
     if (this.changedKeys.size > 0)
       for (const each of this.changedKeys) each.onApplied(writes.keys, effects.writes);
@@ -263,14 +260,14 @@ export class AppliedState {
     }
     this.#hash.onApplied(entry, { result, writes }, this.executor.usage);
     this.#applied = { index, term, now };
+
+    // Publish. These observers read the new state, or wake callers that do.
     this.#counts.onApplied(writes.keys, this.#changeOfCount);
     this.executor.storedPointers = undefined;
     this.coldReads.onWritten(writes.keys);
     this.prefetcher.onApplied(index);
-    if (command !== undefined) queueChanges.onApplied(command, effects.writes);
     if (command !== undefined) this.trackedRanges.onApplied(command, writes.keys, deletedRanges);
-    // A reclaim removes only what a tombstone already hides.
-    if (command?.kind !== 'reclaimRanges') watchedPages.onApplied(writes.keys, this.executor);
+    watchers.onVisible(command, writes.keys, effects.writes, this.executor);
     if (result === undefined) return {};
     const from = command?.origin;
     return from === undefined ? { result } : { result, origin: from };
@@ -402,7 +399,7 @@ export class AppliedState {
     // Apply stops if the next memtable fills up meanwhile.
     const isHurried = (): boolean => this.active.bytes > checkpoint.frozen.bytes / 8;
     const changes = await this.changeLog.write(isHurried);
-    const mayBeStored = this.#isSalvaged ? undefined : this.#mayBeStored;
+    const mayBeStored = this.#toleratesDamage ? undefined : this.#mayBeStored;
     const { yieldIfOver } = new TimeSlice(this.#deps.clock);
     const newest = await checkpoint.frozen.newest(yieldIfOver, mayBeStored);
     const { target, hasFormat5 } = checkpoint;
@@ -413,7 +410,7 @@ export class AppliedState {
     if (isPlain && !hasFormat5) metadata.push(putLookupMarker(target.index));
     const writes = { [Symbol.iterator]: () => checkpointWrites(newest, target, metadata) };
     await (isPlain && hasFormat5
-      ? this.migration.begin(writes, this.#isSalvaged ? 0 : migrationBytes)
+      ? this.migration.begin(writes, this.#toleratesDamage ? 0 : migrationBytes)
       : this.engine.write(writes));
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
@@ -457,7 +454,7 @@ export class AppliedState {
   }
 
   get storesSizes(): boolean {
-    return this.clusterVersion >= featureVersions.storedSizes && !this.#isSalvaged;
+    return this.clusterVersion >= featureVersions.storedSizes && !this.#toleratesDamage;
   }
 
   /** Drops the frozen memtable once its checkpoint is durable. */
@@ -497,9 +494,7 @@ export class AppliedState {
     };
   }
 
-  readonly #pause = async (): Promise<void> => {
-    await new Promise<void>((resolve) => this.#deps.clock.soon(resolve));
-  };
+  readonly #pause = (): Promise<void> => nextTurn(this.#deps.clock);
 
   readonly #cacheWriterFor = (
     encoding: ListEncoding,
@@ -537,27 +532,22 @@ export class AppliedState {
     this.#rangeDeletedAt = index;
     for (const range of ranges) {
       for (const cache of this.#lists) cache.invalidateRange(range);
-      this.#deps.watchedKeys.onRangeDeleted(range);
-      this.#deps.watchedRanges.onRangeDeleted(range);
-      this.#deps.watchedPages.onRangeDeleted(range, this.executor);
+      this.#deps.watchers.onRangeDeleted(range, this.executor);
     }
   }
 
-  /** Wakes the change feeds under the name of a new index. Watches sleep until its build ends: a read would fail. */
   #onIndexesChanged(before: IndexSet): void {
-    const { watchedKeys, watchedRanges, watchedPages } = this.#deps;
+    const { watchers } = this.#deps;
     const { indexes } = this.executor;
     for (const slot of indexes.takeChangedSlots()) {
       for (const index of indexes.set.of(slot)) {
         const old = before.findByName(slot, index.name);
-        if (old?.id !== index.id) watchedRanges.onRangeDeleted(index.names);
+        if (old?.id !== index.id) watchers.onIndexCreated(index);
         this.indexProgress.onChanged(old, index);
       }
-      for (const index of before.of(slot)) {
-        if (indexes.set.findByName(slot, index.name)?.state === index.state) continue;
-        watchedKeys.onRangeDeleted(index.names);
-        watchedPages.onIndexChanged(index);
-      }
+      for (const index of before.of(slot))
+        if (indexes.set.findByName(slot, index.name)?.state !== index.state)
+          watchers.onIndexChanged(index);
     }
   }
 

@@ -37,7 +37,7 @@ import { isInOrder, outOfOrder } from './session/predecessors.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
-import type { Ledger } from './usage/ledger.ts';
+import type { UsageLedger } from './usage/ledger.ts';
 import { findKeyRefusal, findResultsOverflow } from './results/allowance.ts';
 
 /** What is loaded from the engine on open. */
@@ -46,7 +46,7 @@ export type ExecutorState = {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
-  readonly usage: Ledger;
+  readonly usage: UsageLedger;
   readonly sessionIndex: SessionIndex;
   readonly expiringCount: number;
   readonly idempotencyCount: number;
@@ -64,7 +64,7 @@ export class Executor {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
-  readonly usage: Ledger;
+  readonly usage: UsageLedger;
   readonly sessions: Sessions;
   readonly expiries: Expiries;
   readonly blobs: Blobs;

@@ -7,12 +7,18 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { Wakeup } from '../../base/waits.ts';
 import type { Engine } from '../engine/engine.ts';
 import { DamagedRecordError } from '../errors.ts';
 import type { RecordRepairs, Repairing } from './checked-engine.ts';
 import { decodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { bytesOfText, fenceMarkerKey, isReplicatedKey, metaAppliedKey } from './model/keyspace.ts';
+import {
+  bytesOfText,
+  mismatchMarkerKey,
+  isReplicatedKey,
+  metaAppliedKey,
+} from './model/keyspace.ts';
 import {
   areIntact,
   envelopeLength,
@@ -57,12 +63,14 @@ const pendingMax = 64;
 export class RecordRepair implements RecordRepairs {
   readonly #deps: Deps;
   readonly #pending = new Map<KeyText, Repairing & Damage>();
-  /** Each ends a pause, or a scan's wait for a copy. */
-  readonly #pauses = new Set<() => void>();
+  readonly #pauses: Wakeup;
+  /** Each ends a scan's wait for a copy. */
+  readonly #waits = new Set<() => void>();
   #state: 'open' | 'closed' = 'open';
 
   constructor(deps: Deps) {
     this.#deps = deps;
+    this.#pauses = new Wakeup(deps.clock);
   }
 
   get pendingCount(): number {
@@ -81,7 +89,7 @@ export class RecordRepair implements RecordRepairs {
       onRound = resolve;
     });
     const endWait = (): void => onRound?.();
-    this.#pauses.add(endWait);
+    this.#waits.add(endWait);
     const outcome = this.#repair({ key, stored }, (found) => onRound?.(found))
       .then(
         (isRepaired) => {
@@ -94,7 +102,7 @@ export class RecordRepair implements RecordRepairs {
         },
       )
       .finally(() => {
-        this.#pauses.delete(endWait);
+        this.#waits.delete(endWait);
         endWait();
       });
     this.#pending.set(key, { key, stored, copy, outcome });
@@ -111,13 +119,14 @@ export class RecordRepair implements RecordRepairs {
     const stored = engine.get(key);
     if (stored === undefined || !areIntact([[key, stored]])) return none;
     // A checkpoint may land between two lookups.
-    const isExact = index === this.#checkpointed() && engine.get(fenceMarkerKey) === undefined;
+    const isExact = index === this.#checkpointed() && engine.get(mismatchMarkerKey) === undefined;
     return { stored, index: isExact ? (index ?? 0) : 0 };
   }
 
   close(): void {
     this.#state = 'closed';
-    for (const end of this.#pauses) end();
+    for (const end of this.#waits) end();
+    this.#pauses.wake();
   }
 
   /** Returns true once the engine no longer holds the damage. Goes on for as long as no peer has a better state. */
@@ -126,7 +135,7 @@ export class RecordRepair implements RecordRepairs {
     const { key, stored } = damage;
     const proves = this.#prover(damage);
     let earlier: readonly RecordCopy[] = [];
-    for (let rounds = 0; !this.#isClosed(); await this.#pause()) {
+    for (let rounds = 0; !this.#isClosed(); await this.#pauses.wait(retryMs)) {
       const asked = fetch(key);
       const copies = await collectUntil(asked, (copy) => isSameVersion(damage, copy));
       if (this.#isClosed()) break;
@@ -170,18 +179,6 @@ export class RecordRepair implements RecordRepairs {
     const mark = this.#deps.engine().get(metaAppliedKey) ?? '';
     if (!areIntact([[metaAppliedKey, mark]])) return undefined;
     return decodeCheckpointMark(bytesOfText(mark.slice(envelopeLength))).index;
-  }
-
-  async #pause(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        this.#pauses.delete(end);
-        resolve();
-      };
-      const timer = this.#deps.clock.after(retryMs, end);
-      this.#pauses.add(end);
-    });
   }
 }
 

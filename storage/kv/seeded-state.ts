@@ -11,7 +11,7 @@ import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import {
   bytesOfText,
-  fenceMarkerKey,
+  mismatchMarkerKey,
   metaAppliedKey,
   metaBackupKey,
   metaJumpsKey,
@@ -62,7 +62,11 @@ export async function detachState(stored: Engine, options: DetachOptions): Promi
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const mark = markOf(engine);
   const { index, writes } = await restartStamps(engine, mark, options);
-  const keys = [fenceMarkerKey, snapshotMarkerKey, ...(options.stopsBackup ? [metaBackupKey] : [])];
+  const keys = [
+    mismatchMarkerKey,
+    snapshotMarkerKey,
+    ...(options.stopsBackup ? [metaBackupKey] : []),
+  ];
   for (const { prefix, restore } of recordKinds) {
     if (restore === 'delete') await forEachRecord(engine, prefix, (key) => keys.push(key));
   }

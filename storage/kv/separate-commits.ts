@@ -10,8 +10,6 @@ import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import { lastSlot, textOfBytes, userDataPrefix, type KeyText } from './model/keyspace.ts';
 import { encodeRecord, type RecordText } from './model/record.ts';
 import {
-  featureVersions,
-  firstClusterVersion,
   formatVersionstamp,
   setOrder,
   versionstampAt,
@@ -33,16 +31,14 @@ const postponed: Refusal = {
 
 const noRefusals: readonly RefusedCommit[] = [];
 
-/** Returns the cluster version that these separate commits need. */
-export function versionOfSeparate({ mutations }: AtomicCommand): number {
+/** Returns true if these separate commits need the feature `repeatedCommits`. */
+export function repeatsOrExpires({ mutations }: AtomicCommand): boolean {
   const fingerprints = new Set<number>();
   for (const { key } of mutations) fingerprints.add(fingerprintOf(key));
   const repeatsKey =
     fingerprints.size < mutations.length &&
     new Set(mutations.map(({ key }) => textOfBytes(key))).size < mutations.length;
-  return repeatsKey || mutations.some(expires)
-    ? featureVersions.repeatedCommits
-    : firstClusterVersion;
+  return repeatsKey || mutations.some(expires);
 }
 
 function expires(mutation: Mutation): boolean {

@@ -34,12 +34,11 @@ import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { CheckpointTiming } from './memtable/checkpoint-timing.ts';
 import type { CheckpointBounds } from './memtable/checkpoint-timing.ts';
 import type { Applied } from './model/command.ts';
-import { putFence } from './fence-marker.ts';
+import { putMismatch } from './mismatch-marker.ts';
 import type { IndexSet } from './indexes/index-set.ts';
 import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { repairLookupsIfNeeded } from './lookup-marker.ts';
-import { QueueChanges } from './queue/queue-changes.ts';
 import type { ReadView } from './read/reader.ts';
 import { FileSources } from './snapshot/files/file-sources.ts';
 import { IncomingSnapshots } from './snapshot/incoming-snapshots.ts';
@@ -49,13 +48,12 @@ import type { StagingSink } from './snapshot/staging-sink.ts';
 import { StateRecords } from './snapshot/state-records.ts';
 import { StateQueries } from './read/state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
-import { WatchedKeys } from './changes/watched-keys.ts';
-import { WatchedPages } from './changes/watched-pages.ts';
-import { WatchedRanges } from './changes/watched-ranges.ts';
+import { Watchers } from './changes/watchers.ts';
 import type { SizeView } from './usage/size-scan.ts';
 import { commandOf, encodeReading } from './command-codec.ts';
 import { readClock } from './jumps.ts';
 import { WritePace } from './memtable/write-pace.ts';
+import { WriteLock } from './write-lock.ts';
 import { hostOf } from '../engine/value-log/value-log-engine.ts';
 
 export type KvStateMachineOptions = AppliedStateOptions &
@@ -103,11 +101,10 @@ const migrationPauseMs = 10;
 const migrationStepFraction = 1 / 8;
 
 export class KvStateMachine extends StateQueries implements StateMachine<Applied> {
-  /** These four are notified of applied writes and installed snapshots. */
-  readonly watchedKeys: WatchedKeys;
-  readonly queueChanges: QueueChanges;
-  readonly watchedRanges: WatchedRanges;
-  readonly watchedPages: WatchedPages;
+  readonly watchedKeys: Watchers['keys'];
+  readonly queueChanges: Watchers['queues'];
+  readonly watchedRanges: Watchers['ranges'];
+  readonly watchedPages: Watchers['pages'];
   readonly sweeps: SweepSearches;
   readonly incoming: IncomingSnapshots;
   /** The node sets `begin` once it can reach its peers. */
@@ -118,13 +115,17 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   protected state: AppliedState;
   readonly #timing: CheckpointTiming;
   readonly #pace: WritePace;
-  /** The engine write in progress. This and the promises below never reject. */
-  #writing: Promise<void> | undefined;
+  readonly #lock = new WriteLock({
+    onFree: () => {
+      if (this.#closing === undefined) this.#schedule();
+    },
+    onFailure: (error) => this.#fail(error),
+  });
   #failure: { readonly error: unknown } | undefined;
   readonly #fileSources: FileSources;
   /** The last index of the latest checkpoint that has begun. */
   #frozenIndex = 0;
-  #installing: Promise<void> | undefined;
+  /** Never rejects. */
   #storingMismatch: Promise<void> | undefined;
   /** The timer before the next migration step, or `due` once it has fired. */
   #migrationPause: Timer | 'due' | undefined;
@@ -155,16 +156,16 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
       countLevel0: () => hostOf(deps.directory.engine).countLevel0?.() ?? 0,
       fullness: () => this.#timing.fullness,
       // On a full disk, writes that free space must pass.
-      writing: () => (deps.room?.isWaiting === true ? undefined : this.#writing),
+      writing: () => (deps.room?.isWaiting === true ? undefined : this.#lock.writing),
     });
-    this.watchedKeys = stateDeps.watchedKeys;
-    this.queueChanges = stateDeps.queueChanges;
-    this.watchedRanges = stateDeps.watchedRanges;
-    this.watchedPages = stateDeps.watchedPages;
+    this.watchedKeys = stateDeps.watchers.keys;
+    this.queueChanges = stateDeps.watchers.queues;
+    this.watchedRanges = stateDeps.watchers.ranges;
+    this.watchedPages = stateDeps.watchers.pages;
     this.sweeps = new SweepSearches(options, {
       logger: deps.logger,
       state: () => this.state,
-      isEnding: () => (this.#installing ?? this.#closing) !== undefined,
+      isEnding: () => (this.#lock.installing ?? this.#closing) !== undefined,
     });
     deps.room?.onShortage(() => this.#onShortage?.());
     this.incoming = new IncomingSnapshots({
@@ -183,32 +184,35 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     const stateDeps = {
       ...deps,
       repairs: {},
-      salvage: options.isSalvaged === true ? new Salvage(deps.logger, deps.onSkip) : undefined,
-      watchedKeys: new WatchedKeys(),
-      queueChanges: new QueueChanges(),
-      watchedRanges: new WatchedRanges(),
-      watchedPages: new WatchedPages(),
+      salvage: options.toleratesDamage === true ? new Salvage(deps.logger, deps.onSkip) : undefined,
+      watchers: new Watchers(),
     };
-    if (options.isSalvaged !== true) await repairLookupsIfNeeded(deps.directory, deps.logger);
+    if (options.toleratesDamage !== true) await repairLookupsIfNeeded(deps.directory, deps.logger);
     const state = await AppliedState.open(options, stateDeps);
     deps.logger.info({ lastApplied: state.applied.index }, 'state machine opened');
     const machine = new KvStateMachine(options, deps, { state, stateDeps });
     await machine.incoming.findLeftover();
-    await machine.#fileSources.findKept(state, options.isSalvaged !== true);
+    await machine.#fileSources.findKept(state, options.toleratesDamage !== true);
     return machine;
   }
 
   storeMismatch(mismatch: HashMismatch): void {
-    if (this.#storingMismatch !== undefined) return;
-    this.#storingMismatch = this.#storeMismatch(mismatch);
-    void this.#storingMismatch.then(() => {
-      this.#storingMismatch = undefined;
-    });
+    const state = this.state;
+    const store = this.#synced(async () => await state.engine.write([putMismatch(mismatch)]));
+    this.#storingMismatch ??= this.#lock
+      .whenIdle(async () => {
+        // Skip the write if a snapshot has replaced the diverged state.
+        if (this.state === state && (this.#failure ?? this.mismatch) === undefined)
+          await this.#lock.run(store);
+      })
+      .then(() => {
+        this.#storingMismatch = undefined;
+      });
   }
 
   get isFull(): boolean {
-    if (this.#installing !== undefined || this.state.prefetcher.isFetching) return true;
-    if (this.#writing === undefined || !this.#timing.isFull) return false;
+    if (this.#lock.installing !== undefined || this.state.prefetcher.isFetching) return true;
+    if (this.#lock.writing === undefined || !this.#timing.isFull) return false;
     return (
       this.#deps.room?.isWaiting !== true ||
       this.state.active.bytes >= this.#options.waitingBytesMax
@@ -225,34 +229,29 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
 
   async whenDrained(): Promise<void> {
     if (this.state.prefetcher.isFetching) return await this.state.prefetcher.whenFetched();
-    await this.#installing;
+    await this.#lock.installing;
     const shortage = new Promise<void>((resolve) => {
       this.#onShortage = resolve;
     });
-    await Promise.race([this.#writing, shortage]);
-  }
-
-  /** True if the engine has everything applied, and is free for a write. */
-  get #isAtRest(): boolean {
-    const busy = this.#writing ?? this.#installing ?? this.#closing ?? this.#failure;
-    return busy === undefined && this.lastApplied === this.durableIndex;
+    await Promise.race([this.#lock.writing, shortage]);
   }
 
   /** Begins to store the results of scans, unless a checkpoint is about to. */
   storeSizes(): void {
     const { engine, sizes, storesSizes, checkpointed } = this.state;
-    if (!storesSizes || !sizes.hasUnstored || !this.#isAtRest || this.isShortOfSpace) return;
-    this.#writing = this.#writeExclusive(
-      async () => await engine.write(sizes.takeWrites(checkpointed)),
-    );
+    if (!storesSizes || !sizes.hasUnstored || this.isShortOfSpace) return;
+    void this.#writeAtRest(async () => await engine.write(sizes.takeWrites(checkpointed)));
   }
 
   /** Deletes a part of the change log's excess, unless a checkpoint is about to. */
   async trimHistory(): Promise<void> {
-    const state = this.state;
-    if (!this.#isAtRest) return;
-    this.#writing = this.#writeExclusive(async () => await state.writeChangeLog());
-    await this.#writing;
+    await this.#writeAtRest(async () => await this.state.writeChangeLog());
+  }
+
+  /** Skips the write unless the engine has everything applied, and is free. */
+  async #writeAtRest(write: () => Promise<void>): Promise<void> {
+    if ((this.#closing ?? this.#failure) === undefined && this.lastApplied === this.durableIndex)
+      await this.#lock.tryRun(this.#synced(write));
   }
 
   apply(
@@ -261,7 +260,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     mayDefer = false,
   ): readonly Applied[] {
     invariant(this.#closing === undefined, 'apply on a closed state machine');
-    invariant(this.#installing === undefined, 'apply during a snapshot install');
+    invariant(this.#lock.installing === undefined, 'apply during a snapshot install');
     if (this.#failure !== undefined) throw this.#failure.error;
     const applied: Applied[] = [];
     const { fullness } = this.#timing;
@@ -331,26 +330,24 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
 
   /** Runs `CheckedEngine.replace` between checkpoints (D-4). Never rejects. */
   async replaceRecord(key: KeyText, damaged: string, copy: string): Promise<boolean> {
-    while (this.#writing !== undefined || this.#installing !== undefined) {
-      await (this.#writing ?? this.#installing);
-    }
-    if ((this.#closing ?? this.#failure) !== undefined) return false;
     let isReplaced = false;
-    this.#writing = this.#writeExclusive(async () => {
+    const replace = this.#synced(async () => {
       isReplaced = await this.state.engine.replace(key, damaged, copy);
     });
-    await this.#writing;
+    await this.#lock.whenIdle(async () => {
+      if ((this.#closing ?? this.#failure) === undefined) await this.#lock.run(replace);
+    });
     return isReplaced;
   }
 
   findFiles(): StateFiles | undefined {
-    const busy = this.#installing ?? this.#closing ?? this.#failure;
-    if (busy !== undefined || this.#options.isSalvaged === true) return undefined;
+    const busy = this.#lock.installing ?? this.#closing ?? this.#failure;
+    if (busy !== undefined || this.#options.toleratesDamage === true) return undefined;
     const sizeBytes = this.#fileSources.sizeOf(this.state);
     if (sizeBytes === undefined) return undefined;
     // Apply goes on during a write, so no later checkpoint would be at the applied index.
     const written = asLogIndex(Math.max(this.#frozenIndex, this.state.checkpointed));
-    const index = this.#writing === undefined ? this.lastApplied : written;
+    const index = this.#lock.writing === undefined ? this.lastApplied : written;
     const installed = findSnapshotMarker(this.state.engine)?.header.meta.last.index;
     return { index, sizeBytes, lacksHistory: this.changes.oldest === installed };
   }
@@ -361,9 +358,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
 
   openSnapshot(meta: SnapshotMeta): SnapshotSource {
     if (meta.isFiles === true) {
-      if (this.#writing === undefined && this.durableIndex < meta.last.index)
+      if (this.#lock.writing === undefined && this.durableIndex < meta.last.index)
         this.#startCheckpoint();
-      return this.#fileSources.open(meta, this.state, this.#writing);
+      return this.#fileSources.open(meta, this.state, this.#lock.writing);
     }
     const { index, term } = this.state.applied;
     invariant(
@@ -416,8 +413,8 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   async checkpoint(): Promise<void> {
     const target = this.state.applied.index;
     while (this.state.checkpointed < target && this.#failure === undefined) {
-      if (this.#installing === undefined && this.#writing === undefined) this.#startCheckpoint();
-      await (this.#writing ?? this.#installing);
+      if (this.#lock.holder === undefined) this.#startCheckpoint();
+      await this.#lock.holder;
     }
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -440,7 +437,7 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
         if (this.#deps.room?.isAbandoned(error) !== true) throw error;
       });
     }
-    await this.#writing;
+    await this.#lock.writing;
     await this.state.migration.close();
     this.#timing.reset();
     // End the views first, so that readers get this reason instead of a closed-engine error.
@@ -452,15 +449,15 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
 
   /** Starts a checkpoint or migration step if one is due and the engine is idle; otherwise sets a timer. */
   #schedule(): void {
-    if (this.#writing !== undefined || this.#installing !== undefined) return;
+    if (this.#lock.holder !== undefined) return;
     if (
       this.format === 'migrating' &&
       this.#failure === undefined &&
-      this.#options.isSalvaged !== true
+      this.#options.toleratesDamage !== true
     ) {
       if (this.#migrationPause === 'due') {
         this.#migrationPause = undefined;
-        this.#writing = this.#writeExclusive(async () => await this.#migrate());
+        void this.#lock.run(this.#synced(async () => await this.#migrate()));
         return;
       }
       this.#migrationPause ??= this.#deps.clock.after(migrationPauseMs, () => {
@@ -488,39 +485,38 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   }
 
   #startCheckpoint(): void {
-    invariant(this.#writing === undefined, 'a checkpoint is already in progress');
     this.#timing.reset();
     this.#frozenIndex = this.lastApplied;
-    this.#writing = this.#write(this.state.freeze());
+    const checkpoint = this.state.freeze();
+    void this.#lock.run(
+      async () => await this.#write(checkpoint),
+      () => this.#onWritten(checkpoint),
+    );
   }
 
-  /** Runs between checkpoints, since batches must not overlap (D-4). Never rejects. Calls must not overlap. */
-  async #storeMismatch(mismatch: HashMismatch): Promise<void> {
-    const state = this.state;
-    while (this.#writing !== undefined || this.#installing !== undefined) {
-      await (this.#writing ?? this.#installing);
-    }
-    // Skip the write if a snapshot has replaced the diverged state.
-    if (this.state === state && this.#failure === undefined && this.mismatch === undefined) {
-      this.#writing = this.#writeExclusive(
-        async () => await state.engine.write([putFence(mismatch)]),
-      );
-      await this.#writing;
-    }
+  async #write(checkpoint: Checkpoint): Promise<void> {
+    if (!this.#fileSources.isEmpty) await this.#fileSources.whenPinned();
+    const wasPlain = this.format === 'plain';
+    await this.state.write(checkpoint, this.#migrationBytes);
+    if (wasPlain) this.#logIfMigrated();
   }
 
-  /** Runs an engine write other than a checkpoint. Never rejects. */
-  async #writeExclusive(write: () => Promise<void>): Promise<void> {
-    try {
+  #onWritten(checkpoint: Checkpoint): void {
+    const { logger } = this.#deps;
+    const { after, frozen, target } = checkpoint;
+    logger.debug({ after, last: target.index, keyCount: frozen.keyCount }, 'checkpoint written');
+    this.state.onWritten(checkpoint);
+    this.incoming.discardOvertaken();
+    const ended = this.state.endOldestViews(this.#options.pinnedBytesMax);
+    if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
+  }
+
+  /** Completes an engine write other than a checkpoint, which syncs the names of new files itself. */
+  #synced(write: () => Promise<void>): () => Promise<void> {
+    return async () => {
       await write();
       await this.#deps.directory.syncNames();
-    } catch (error) {
-      this.#writing = undefined;
-      this.#fail(error);
-      return;
-    }
-    this.#writing = undefined;
-    if (this.#closing === undefined) this.#schedule();
+    };
   }
 
   /** Replaces the state with a staged engine that holds the state at `mark`. A failure is fatal. */
@@ -531,22 +527,11 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
         `the snapshot at entry ${mark.index} is stale: entry ${this.state.applied.index} is already applied`,
       );
     }
-    invariant(this.#installing === undefined, 'a snapshot install is already in progress');
-    const installing = this.#replaceState(staged);
-    this.#installing = installing.catch(() => undefined);
-    try {
-      await installing;
-    } catch (error) {
-      if (this.#failure === undefined) this.#fail(error);
-      throw error;
-    } finally {
-      this.#installing = undefined;
-    }
+    await this.#lock.install(async () => await this.#replaceState(staged));
     await this.#deps.directory.retire();
   }
 
   async #replaceState(staged: StagedEngine): Promise<void> {
-    await this.#writing;
     if (this.#failure !== undefined) throw this.#failure.error;
     if (!this.#fileSources.isEmpty) await this.#fileSources.closeAll();
     await staged.install();
@@ -557,41 +542,15 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
     before.endAllViews('a snapshot was installed while the view was read');
     this.#timing.reset();
     this.state = state;
-    this.watchedKeys.onReplaced();
-    this.queueChanges.onReplaced();
-    this.watchedRanges.onReplaced();
-    this.watchedPages.onReplaced();
+    this.#stateDeps.watchers.onReplaced();
     this.#deps.logger.info({ lastApplied: state.applied.index }, logLines.snapshotInstalled);
     await before.changeLog.close();
     await before.migration.close();
   }
 
   #fail(error: unknown): void {
+    if (this.#failure !== undefined) return;
     this.#failure = { error };
     this.#deps.onFatal(error);
-  }
-
-  /** Never rejects: a failure is recorded and reported once. */
-  async #write(checkpoint: Checkpoint): Promise<void> {
-    const { logger } = this.#deps;
-    const state = this.state;
-    try {
-      if (!this.#fileSources.isEmpty) await this.#fileSources.whenPinned();
-      const wasPlain = this.format === 'plain';
-      await state.write(checkpoint, this.#migrationBytes);
-      if (wasPlain) this.#logIfMigrated();
-    } catch (error) {
-      this.#writing = undefined;
-      this.#fail(error);
-      return;
-    }
-    const { after, frozen, target } = checkpoint;
-    logger.debug({ after, last: target.index, keyCount: frozen.keyCount }, 'checkpoint written');
-    this.#writing = undefined;
-    state.onWritten(checkpoint);
-    this.incoming.discardOvertaken();
-    const ended = state.endOldestViews(this.#options.pinnedBytesMax);
-    if (ended > 0) logger.warn({ count: ended }, 'ended views that were read too slowly');
-    if (this.#closing === undefined) this.#schedule();
   }
 }

@@ -35,11 +35,11 @@ import { SessionIndex } from './session/session-index.ts';
 import { readSessionIndex } from './session/sessions.ts';
 import { emptyHash } from './state-hash.ts';
 import { KnownSizes } from './usage/known-sizes.ts';
-import { Ledger } from './usage/ledger.ts';
+import { UsageLedger } from './usage/ledger.ts';
 
 export type StoredStateOptions = ChangeLogOptions & {
   /** Opens a damaged state for export. Skips repair and migration, which would fail on the damage. */
-  readonly isSalvaged?: boolean;
+  readonly toleratesDamage?: boolean;
 };
 
 export type StoredStateDeps = {
@@ -91,7 +91,7 @@ export async function loadStoredState(
   const salvageWith =
     <T>(empty: T) =>
     (error: unknown): T => {
-      if (options.isSalvaged !== true || !(error instanceof CorruptionError)) throw error;
+      if (options.toleratesDamage !== true || !(error instanceof CorruptionError)) throw error;
       deps.logger.warn(
         { err: error },
         'salvaging: ignored a damaged journal, session or usage record',
@@ -128,8 +128,8 @@ export async function loadStoredState(
     sizes: await KnownSizes.read(engine, catalog, mark.index),
     deletedRanges: await DeletedRanges.read(engine),
     indexes: await Indexes.read(engine),
-    usage: await Ledger.read(engine, catalog, version.current).catch(
-      salvageWith(new Ledger(catalog)),
+    usage: await UsageLedger.read(engine, catalog, version.current).catch(
+      salvageWith(new UsageLedger(catalog)),
     ),
     expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
     idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),

@@ -132,7 +132,7 @@ async function build(job: Job, deps: Deps): Promise<number> {
     const { isMarkLost } = await patchState(directory.engine, { copy, losses });
     const sizes = { checkpointBytesMax: bufferBytes, cacheBytesMax: bufferBytes };
     machine = await KvStateMachine.open(
-      { ...stateMachineDefaults, ...sizes, changeLogBytesMax: 0, isSalvaged: true },
+      { ...stateMachineDefaults, ...sizes, changeLogBytesMax: 0, toleratesDamage: true },
       // `apply` and `checkpoint` throw the same error.
       {
         directory,

@@ -7,7 +7,7 @@ import type { QueueHub } from '../../service/queue/hub.ts';
 import type { AtomicCommand, CatalogReads, QueueName, Slots } from '../../storage/index.ts';
 import type { queuesPrefix, userDataPrefix } from '../../storage/kv/model/keyspace.ts';
 import type { Sessions } from '../../storage/kv/session/sessions.ts';
-import type { Ledger } from '../../storage/kv/usage/ledger.ts';
+import type { UsageLedger } from '../../storage/kv/usage/ledger.ts';
 
 type First<Fn extends (...args: never[]) => unknown> = Parameters<Fn>[0];
 
@@ -24,7 +24,7 @@ type WantsDatabase = [
   First<Slots['of']>,
   First<CatalogReads['isLive']>,
   First<Sessions['idsOf']>,
-  First<Ledger['countWrites']>,
+  First<UsageLedger['countWrites']>,
   AtomicCommand['database'],
   Grant['database'],
 ][number];

@@ -1,9 +1,10 @@
 /** Where a restore of one database loads its data (Z-19). Everything but the move fails before anything is written. */
+import { versionFor } from '../../../api/model/index.ts';
 import { UpgradeRequiredError, type NodeStatus } from '../../../api/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import type { ClusterClient } from '../../../client/core/index.ts';
 import { loadingGroupOf } from '../../../storage/backup/restore/index.ts';
-import { findLoadShortage, versionToLoad, type LoadPart } from '../../../storage/index.ts';
+import { findLoadShortage, featuresToLoad, type LoadPart } from '../../../storage/index.ts';
 import { CommandError, UsageError } from '../../common/errors.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { followMove } from '../../group/moves.ts';
@@ -140,7 +141,7 @@ export async function requireLoadable(
 ): Promise<void> {
   for await (const { action } of parts) {
     signal.throwIfAborted();
-    const needed = versionToLoad(action);
+    const needed = versionFor(featuresToLoad(action));
     if (needed > clusterVersion) throw new UpgradeRequiredError(needed, clusterVersion);
   }
 }

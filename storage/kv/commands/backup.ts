@@ -1,4 +1,3 @@
-import { featureVersions } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { decodeProgress, decodeSetting, encodeSetting } from '../backup/backup-codec.ts';
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
@@ -7,7 +6,7 @@ import type { Definitions } from './definition.ts';
 
 export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
   setBackup: {
-    since: featureVersions.continuousBackup,
+    since: 'continuousBackup',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),

@@ -1,5 +1,4 @@
 /** These touch no read: they write only to blobs that no key owns. */
-import { featureVersions } from '../../../api/model/index.ts';
 import { refused } from '../atomic.ts';
 import { isBlobIdTaken } from '../blobs/blob-record.ts';
 import { decodeCount, decodeTerm, encodeCount } from '../codec-fields.ts';
@@ -13,7 +12,7 @@ import { withNewId } from '../groups/group-ids.ts';
 
 export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
-    since: featureVersions.uploadedBlobs,
+    since: 'uploadedBlobs',
     storesMore: true,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
@@ -22,7 +21,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   writeBlob: {
-    since: featureVersions.uploadedBlobs,
+    since: 'uploadedBlobs',
     storesMore: true,
     cost: ({ data }) => ({ writes: 1, checks: 0, bytes: data.length }),
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
@@ -31,7 +30,7 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   abortBlob: {
-    since: featureVersions.uploadedBlobs,
+    since: 'uploadedBlobs',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),

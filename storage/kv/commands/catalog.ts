@@ -1,4 +1,4 @@
-import { featureVersions, signingAlgorithms } from '../../../api/model/index.ts';
+import { signingAlgorithms } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { bytesOfHex, bytesOfUuid, hexOf, uuidOf } from '../catalog/catalog-codec.ts';
@@ -31,7 +31,7 @@ type Change = CatalogCommand | ClearDatabaseCommand;
 
 export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createDatabase: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: true,
     cost: () => 'exempt',
     encode: ({ id, name }) => ({ id: bytesOfUuid(id), name }),
@@ -40,7 +40,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   loadDatabase: {
-    since: featureVersions.loadDatabase,
+    since: 'loadDatabase',
     storesMore: true,
     cost: () => 'exempt',
     encode: encodeLoad,
@@ -50,7 +50,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply: executeLoad,
   },
   dropDatabase: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfUuid(id) }),
@@ -62,7 +62,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   replaceDatabase: {
-    since: featureVersions.replaceDatabase,
+    since: 'replaceDatabase',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id, copyId, keptId, keptName }) => ({
@@ -113,7 +113,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     },
   },
   createToken: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: true,
     cost: () => 'exempt',
     encode: ({ id, hash, tokenKind, database, label, scope, salt }) => ({
@@ -150,7 +150,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   revokeToken: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfHex(id, tokenIdBytes) }),
@@ -160,7 +160,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   addSigningKey: {
-    since: featureVersions.signingKeys,
+    since: 'signingKeys',
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -173,7 +173,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   removeSigningKey: {
-    since: featureVersions.signingKeys,
+    since: 'signingKeys',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -183,7 +183,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   changeIssuer: {
-    since: featureVersions.issuers,
+    since: 'issuers',
     // A full disk must keep neither a removal nor a rotation from taking effect.
     storesMore: false,
     cost: () => 'exempt',

@@ -1,11 +1,10 @@
-import { featureVersions } from '../../../api/model/index.ts';
 import { setImportRecord } from '../import-records.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
 export const importRecordCommands: Definitions<'setImportRecord'> = {
   setImportRecord: {
-    since: featureVersions.importRecords,
+    since: 'importRecords',
     storesMore: true,
     cost: ({ record }) => ({ writes: 1, checks: 0, bytes: record.length }),
     encode: (command) => command,

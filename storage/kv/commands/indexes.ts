@@ -9,7 +9,7 @@ import type { Definitions } from './definition.ts';
 
 export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIndex'> = {
   createIndex: {
-    since: featureVersions.indexes,
+    since: 'indexes',
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -38,7 +38,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     },
   },
   dropIndex: {
-    since: featureVersions.indexes,
+    since: 'indexes',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,

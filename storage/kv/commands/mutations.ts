@@ -5,12 +5,7 @@ import { encodeCount, unknown } from '../codec-fields.ts';
 import { inlineChunkSuffixes } from '../commit-draft.ts';
 import type { Digest } from '../digest.ts';
 import type { Admission, AtomicCommand } from '../model/command.ts';
-import {
-  featureVersions,
-  formatVersionstamp,
-  versionstampAt,
-  type Mutation,
-} from '../../../api/model/index.ts';
+import { formatVersionstamp, versionstampAt, type Mutation } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, touchedPrefix } from '../model/keyspace.ts';
 import type { Span } from '../read/range-scan.ts';
@@ -80,7 +75,7 @@ function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment' | 'bo
   expiring: WireKind,
 ): Definition<Omit<Member<'set'>, 'kind'> & { readonly kind: Kind }> {
   return {
-    since: 1,
+    since: 'firstRelease',
     storesMore: true,
     digestTag,
     digest({ value, expiry }, digest) {
@@ -107,7 +102,7 @@ function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment' | 'bo
 
 function bounding(kind: 'min' | 'max', digestTag: number, wireKind: WireKind): Of<typeof kind> {
   return {
-    since: 1,
+    since: 'firstRelease',
     storesMore: true,
     digestTag,
     digest: ({ value }, digest) => addValue(digest, value),
@@ -127,7 +122,7 @@ function boundedIncrement(): Of<'boundedIncrement'> {
   );
   return {
     ...base,
-    since: featureVersions.boundedIncrement,
+    since: 'boundedIncrement',
     digest(mutation, digest) {
       digest.addBytes(mutation.min);
       digest.addBytes(mutation.max);
@@ -165,7 +160,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     apply: (mutation, key, commit) => executeSet(mutation, stamped(key, commit.stampText), commit),
   },
   delete: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     digestTag: 2,
     digest: () => undefined,
@@ -177,7 +172,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   sum: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: true,
     digestTag: 3,
     digest({ value, min, max, clamp }, digest) {
@@ -214,12 +209,12 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
       kinds.MUTATION_KIND_INCREMENT,
       kinds.MUTATION_KIND_INCREMENT_EXPIRING,
     ),
-    since: featureVersions.increment,
+    since: 'increment',
     apply: executeIncrement,
   },
   boundedIncrement: boundedIncrement(),
   deleteRange: {
-    since: featureVersions.deleteRange,
+    since: 'deleteRange',
     storesMore: false,
     digestTag: 100,
     digest: ({ end }, digest) => digest.addBytes(end),
@@ -233,7 +228,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setExpiry: {
-    since: featureVersions.setExpiry,
+    since: 'setExpiry',
     storesMore: true,
     digestTag: 101,
     digest: ({ expiry }, digest) => addExpiry(digest, expiry),
@@ -258,7 +253,7 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setBlob: {
-    since: featureVersions.uploadedBlobs,
+    since: 'uploadedBlobs',
     storesMore: true,
     digestTag: 102,
     digest({ blob, bytes, expiry }, digest) {

@@ -17,7 +17,7 @@ import type { Definitions, EarlierState } from './definition.ts';
 
 export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
   settleMessages: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -30,7 +30,7 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
     apply,
   },
   changeDeadLetters: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ database, topic, numbers, isRetry }) => ({

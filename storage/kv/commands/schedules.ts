@@ -1,4 +1,3 @@
-import { featureVersions } from '../../../api/model/index.ts';
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { topicOf } from '../queue/queue-codec.ts';
 import { deleteSchedule, enqueueTicks, setSchedule } from '../schedule/schedules.ts';
@@ -7,7 +6,7 @@ import type { Definitions } from './definition.ts';
 
 export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'enqueueTicks'> = {
   setSchedule: {
-    since: featureVersions.schedules,
+    since: 'schedules',
     storesMore: true,
     cost: ({ payload }) => ({ writes: 1, checks: 0, bytes: payload.length }),
     encode: (command) => command,
@@ -16,7 +15,7 @@ export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'e
     apply: setSchedule,
   },
   deleteSchedule: {
-    since: featureVersions.schedules,
+    since: 'schedules',
     storesMore: false,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,

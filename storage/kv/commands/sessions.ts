@@ -6,7 +6,7 @@ import { withNewId } from '../groups/group-ids.ts';
 
 export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'sweepSessions'> = {
   openSession: {
-    since: 1,
+    since: 'firstRelease',
     // Sessions expire automatically, and a client that deletes may need one.
     storesMore: false,
     cost: () => 'exempt',
@@ -26,7 +26,7 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
       ),
   },
   closeSession: {
-    since: 1,
+    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => ({ session: encodeCount(command.session), ...ofDatabase(command) }),

@@ -1,12 +1,13 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
-import { featureVersions, versionOfIndex, versionOfIssuer } from '../../../api/model/index.ts';
+import { featuresOfIndex, featuresOfIssuer, versionFor } from '../../../api/model/index.ts';
+import type { Features } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import { versionToLoad } from '../load/load-version.ts';
+import { featuresToLoad } from '../load/load-version.ts';
 import { bytesOfCheck, isCountCheck } from '../range-checks/checked-range.ts';
-import { versionOfSchedule } from '../schedule/schedule-record.ts';
+import { featuresOfSchedule } from '../schedule/schedule-record.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
-import { versionOfSeparate } from '../separate-commits.ts';
+import { repeatsOrExpires } from '../separate-commits.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
@@ -72,28 +73,37 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 
 /** Returns the lowest cluster version at which `command` may be proposed. */
 export function clusterVersionOf(command: ClientCommand): number {
-  if (command.kind === 'createToken' && 'scope' in command && command.scope !== undefined)
-    return featureVersions.narrowedTokens;
-  if (command.kind === 'loadDatabase')
-    return Math.max(commands.loadDatabase.since, versionToLoad(command.action));
-  if (command.kind === 'createIndex') return versionOfIndex(command);
-  if (command.kind === 'setSchedule') return versionOfSchedule(command);
+  return versionFor(command.kind === 'atomic' ? featuresOfCommit(command) : featuresOf(command));
+}
+
+function featuresOf(command: Exclude<ClientCommand, AtomicCommand>): Features {
+  const { since } = commands[command.kind];
+  if (command.kind === 'loadDatabase') return [since, ...featuresToLoad(command.action)];
+  if (command.kind === 'createIndex') return featuresOfIndex(command);
+  if (command.kind === 'setSchedule') return featuresOfSchedule(command);
   if (command.kind === 'changeIssuer' && command.action.kind !== 'remove')
-    return versionOfIssuer(command.action.kind === 'set' ? command.action.trust : command.action);
-  if (command.kind !== 'atomic') return commands[command.kind].since;
-  let version = command.idempotency === undefined ? 1 : featureVersions.idempotencyKeys;
-  for (const { range } of command.checks) {
-    if (range === undefined) continue;
-    const { countChecks, rangeChecks } = featureVersions;
-    version = Math.max(version, isCountCheck(range) ? countChecks : rangeChecks);
+    return featuresOfIssuer(command.action.kind === 'set' ? command.action.trust : command.action);
+  const isNarrowed =
+    command.kind === 'createToken' && 'scope' in command && command.scope !== undefined;
+  return [since, isNarrowed && 'narrowedTokens'];
+}
+
+function featuresOfCommit(command: AtomicCommand): Features {
+  const features: Features[number][] = [
+    command.idempotency !== undefined && 'idempotencyKeys',
+    command.importedIndex !== undefined && 'versionstampJumps',
+    command.after !== undefined && 'predecessors',
+    command.areSeparate === true && repeatsOrExpires(command) && 'repeatedCommits',
+    command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true &&
+      'orderingKeys',
+  ];
+  for (const { range } of command.checks)
+    if (range !== undefined) features.push(isCountCheck(range) ? 'countChecks' : 'rangeChecks');
+  for (const mutation of command.mutations) {
+    const { since } = mutationOf(mutation);
+    if (since !== 'firstRelease') features.push(since);
   }
-  if (command.importedIndex !== undefined) version = featureVersions.versionstampJumps;
-  if (command.after !== undefined) version = featureVersions.predecessors;
-  if (command.areSeparate === true) version = Math.max(version, versionOfSeparate(command));
-  for (const mutation of command.mutations) version = Math.max(version, mutationOf(mutation).since);
-  if (command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true)
-    version = Math.max(version, featureVersions.orderingKeys);
-  return version;
+  return features;
 }
 
 /** Returns true if the command stores more than the record of its own execution. */

@@ -1,5 +1,4 @@
 /** These touch no read: they change only what usage/ledger.ts keeps. */
-import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { decodeCount, decodeTerm, encodeCount, unknown } from '../codec-fields.ts';
 import { noWrites, type Effects } from '../effects.ts';
@@ -14,7 +13,7 @@ type Limits = { [Name in (typeof limits)[number]]?: number };
 
 export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> = {
   setQuota: {
-    since: featureVersions.usage,
+    since: 'usage',
     // A limit may be what saves a full disk.
     storesMore: false,
     cost: () => 'exempt',
@@ -32,7 +31,7 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
     },
   },
   addReads: {
-    since: featureVersions.usage,
+    since: 'usage',
     storesMore: false,
     cost: () => 'exempt',
     encode({ reads }) {

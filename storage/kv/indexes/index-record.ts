@@ -8,10 +8,10 @@
 import { asSlot, type Slot } from '../../../base/brand.ts';
 import {
   encodeKey,
-  featureVersions,
+  type Features,
   isSelective,
   selectionOf,
-  versionOfIndex,
+  featuresOfIndex,
 } from '../../../api/model/index.ts';
 import type { IndexState, IndexStatus } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
@@ -91,12 +91,9 @@ export function encodeIndex(index: IndexRecord): RecordText {
   return asBuffer(wire.IndexRecord.encode(message).finish()).toString('base64url');
 }
 
-/** Returns the lowest cluster version whose nodes would keep the pointers of a stored index as they are. */
-export function versionToMaintain(index: StoredIndex): number {
-  return Math.max(
-    versionOfIndex(index),
-    index.readsBuffers === true ? featureVersions.indexedBuffers : 1,
-  );
+/** Returns what a node needs to keep the pointers of a stored index as they are. */
+export function featuresToMaintain(index: StoredIndex): Features {
+  return [...featuresOfIndex(index), index.readsBuffers === true && 'indexedBuffers'];
 }
 
 /** Throws `CorruptionError` if the key or the record is malformed. */

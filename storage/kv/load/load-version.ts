@@ -1,7 +1,7 @@
 /** Keeps restored and moved records out of the log of a group whose nodes could not read them (N-6). */
-import { featureVersions, versionOfIndex, type LoadAction } from '../../../api/model/index.ts';
+import { featuresOfIndex, type Features, type LoadAction } from '../../../api/model/index.ts';
 import { isMoved, type MovedKind } from '../groups/database-records.ts';
-import { decodeIndex, versionToMaintain } from '../indexes/index-record.ts';
+import { decodeIndex, featuresToMaintain } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import {
@@ -18,71 +18,68 @@ import { isPlainResult } from '../results/result-record.ts';
 import {
   decodeSchedule,
   isScheduleKey,
-  versionOfSchedule,
+  featuresOfSchedule,
   withoutPause,
 } from '../schedule/schedule-record.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
-const versionOf: ByKind<'load', 'first' | 'records', (key: KeyText, record: RecordText) => number> =
-  {
-    entry: () => 1,
-    idempotency: () => featureVersions.resultSpaces,
-    slot: () => 3,
-    index: (key, record) => versionOfIndex(decodeIndex(key, record)),
-    queue: versionOfQueueRecord,
-  };
+type FindFeatures = (key: KeyText, record: RecordText) => Features;
 
-/** Returns the cluster version that the records need. `action` must have passed `findLoadProblem`. */
-export function versionToLoad(action: LoadAction): number {
-  if (action.kind !== 'records') return 1;
+const loaded: ByKind<'load', 'first' | 'records', FindFeatures> = {
+  entry: () => [],
+  idempotency: () => ['resultSpaces'],
+  slot: () => ['versionstampOffsets'],
+  index: (key, record) => featuresOfIndex(decodeIndex(key, record)),
+  queue: featuresOfQueueRecord,
+};
+
+/** `action` must have passed `findLoadProblem`. */
+export function featuresToLoad(action: LoadAction): Features {
+  if (action.kind !== 'records') return [];
   const decoded = decodeChunk(action.chunk);
-  if (typeof decoded === 'string' || decoded.kind !== 'records') return 1;
-  let version = 1;
-  for (const [key, record] of decoded.records) {
+  if (typeof decoded === 'string' || decoded.kind !== 'records') return [];
+  return decoded.records.flatMap(([key, record]) => {
     const kind = kindOf(key);
-    if (kind?.load === 'first' || kind?.load === 'records')
-      version = Math.max(version, versionOf[kind.name](key, record));
-  }
-  return version;
+    return kind?.load === 'first' || kind?.load === 'records' ? loaded[kind.name](key, record) : [];
+  });
 }
 
-const movedVersionOf: Readonly<
-  Record<MovedKind['name'], (key: KeyText, record: RecordText) => number>
-> = {
-  blob: () => 1,
-  blobChunk: () => 1,
-  blobOwner: () => 1,
-  entry: () => 1,
-  idempotency: (_, record) => (isPlainResult(record) ? 1 : featureVersions.resultSpaces),
-  importRecord: () => featureVersions.importRecords,
+const moved: Readonly<Record<MovedKind['name'], FindFeatures>> = {
+  blob: () => [],
+  blobChunk: () => [],
+  blobOwner: () => [],
+  entry: () => [],
+  idempotency: (_, record) => [!isPlainResult(record) && 'resultSpaces'],
+  importRecord: () => ['importRecords'],
   // Unlike a load, a move does not build an index anew.
-  index: (key, record) => versionToMaintain(decodeIndex(key, record)),
-  pointer: () => 1,
-  queue: versionOfQueueRecord,
-  session: () => 1,
-  tombstone: () => 1,
+  index: (key, record) => featuresToMaintain(decodeIndex(key, record)),
+  pointer: () => [],
+  queue: featuresOfQueueRecord,
+  session: () => [],
+  tombstone: () => [],
 };
 
 /** The record must be valid. Every group has at least version 3. */
-export function versionToMove(key: KeyText, record: RecordText | undefined): number {
+export function featuresToMove(key: KeyText, record: RecordText | undefined): Features {
   const kind = kindOf(key);
-  return record !== undefined && isMoved(kind) ? movedVersionOf[kind.name](key, record) : 1;
+  return record !== undefined && isMoved(kind) ? moved[kind.name](key, record) : [];
 }
 
-function versionOfQueueRecord(key: KeyText, record: RecordText): number {
-  if (isMessageKey(key)) return versionOfMessage(decodeQueuedMessage(record));
-  if (isHeldKey(key) || isLinkKey(key)) return featureVersions.orderingKeys;
-  if (isSummaryKey(key))
-    return decodeQueueSummary(record).held === undefined ? 1 : featureVersions.orderingKeys;
-  if (withoutPause(key, record) !== record) return featureVersions.pausedSchedules;
-  if (isScheduleKey(key)) return versionOfSchedule(decodeSchedule(key, record));
-  if (findTimerTarget(key)?.kind !== 'deadLetter') return 1;
+function featuresOfQueueRecord(key: KeyText, record: RecordText): Features {
+  if (isMessageKey(key)) return featuresOfMessage(decodeQueuedMessage(record));
+  if (isHeldKey(key) || isLinkKey(key)) return ['orderingKeys'];
+  if (isSummaryKey(key)) return [decodeQueueSummary(record).held !== undefined && 'orderingKeys'];
+  if (withoutPause(key, record) !== record) return ['pausedSchedules'];
+  if (isScheduleKey(key)) return featuresOfSchedule(decodeSchedule(key, record));
+  if (findTimerTarget(key)?.kind !== 'deadLetter') return [];
   const { error, message } = decodeDeadLetter(record);
-  return Math.max(error === undefined ? 1 : 3, versionOfMessage(message));
+  return [error !== undefined && 'queueErrors', ...featuresOfMessage(message)];
 }
 
-function versionOfMessage({ tickMs, orderingKey, leaseMs }: QueuedMessage): number {
-  if (leaseMs !== undefined) return featureVersions.orderedLeases;
-  if (orderingKey !== undefined) return featureVersions.orderingKeys;
-  return tickMs === undefined ? 1 : 3;
+function featuresOfMessage({ tickMs, orderingKey, leaseMs }: QueuedMessage): Features {
+  return [
+    tickMs !== undefined && 'schedules',
+    orderingKey !== undefined && 'orderingKeys',
+    leaseMs !== undefined && 'orderedLeases',
+  ];
 }

@@ -177,8 +177,8 @@ export const localPrefix = prefixOf('marker');
 /** The snapshot that is staged or was installed last; see snapshot/snapshot-marker.ts. */
 export const snapshotMarkerKey = `${localPrefix}snapshot`;
 
-/** Present if the state has diverged from the quorum's; see fence-marker.ts. */
-export const fenceMarkerKey = `${localPrefix}fence`;
+/** Present if the state has diverged from the quorum's; see mismatch-marker.ts. */
+export const mismatchMarkerKey = `${localPrefix}fence`;
 
 /** The next key to migrate to format 5; absent once the migration is complete. */
 export const migrationMarkerKey = `${localPrefix}migration`;

@@ -9,7 +9,7 @@ import type { ChangeHistory, ChangeReads } from '../changes/change-log.ts';
 import type { BackupState } from '../model/backup.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { findRefusals } from '../separate-commits.ts';
-import { findFence } from '../fence-marker.ts';
+import { findMismatch } from '../mismatch-marker.ts';
 import { chunkKey, findBlobIn, findOwnedBlob } from '../blobs/blob-record.ts';
 import { readUploadedBlobSize } from '../model/blob.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
@@ -111,7 +111,7 @@ export abstract class StateQueries {
   }
 
   get mismatch(): HashMismatch | undefined {
-    return findFence(this.state.engine);
+    return findMismatch(this.state.engine);
   }
 
   /** True while a backup or a snapshot holds a view. */

@@ -10,13 +10,13 @@ import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import { resultBytesOf } from '../usage/account.ts';
-import type { Ledger } from '../usage/ledger.ts';
+import type { UsageLedger } from '../usage/ledger.ts';
 import { backendCaller } from './result-record.ts';
 import { Shares } from './shares.ts';
 
 type State = {
   readonly catalog: Pick<CatalogReads, 'slots'>;
-  readonly usage: Ledger;
+  readonly usage: UsageLedger;
   readonly find: FindRecord;
   readonly findHead: FindRecord;
   readonly hasResultSpaces: boolean;

@@ -6,6 +6,14 @@
  *     "mspace" database  ->  space isComplete replacedAt doubtfulBefore earlier...
  *
  * A space means something only in one group: a move sends results under the database's number.
+ *
+ * For example, database 7 has space 7, and a client adds 1 to a counter with the key K. The response is lost, and before
+ * the client repeats the request, a copy with space 9 replaces the database:
+ *
+ * - The copy is a restored backup, with its results. Space 9 has K exactly if the counter includes the 1. So the repeat
+ *   gets the first result, or else commits. With the result from space 7, it might report an addition that is gone.
+ * - The copy was imported, without results. Its counter may include the 1 or not, so a commit might add twice. Space 7
+ *   becomes an *earlier* space of the database. The repeat finds K there, and is refused with an unknown outcome.
  */
 import type { DatabaseNumber } from '../../../base/brand.ts';
 import { CorruptionError } from '../../errors.ts';
@@ -20,9 +28,15 @@ export type ResultSpace = {
   readonly isComplete: boolean;
   /** The index in the versionstamp of the database's last replacement; 0 if there was none. */
   readonly replacedAt: number;
-  /** The same for a replacement before cluster version 5, which left the results of the old data in this space. */
+  /**
+   * The same for a replacement before cluster version 5, which left the results of the old data in this space. A repeat
+   * that got such a result would report a commit that the data may lack.
+   */
   readonly doubtfulBefore: number;
-  /** The spaces of the data that incomplete copies have replaced. This data may reflect their requests or not. */
+  /**
+   * The spaces of the data that incomplete copies have replaced. The copy may contain a commit whose result is only there,
+   * so a repeat that looked only in `space` could commit a second time.
+   */
   readonly earlier: readonly number[];
 };
 

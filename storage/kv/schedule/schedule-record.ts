@@ -9,7 +9,7 @@
  * version 6, the message may have an ordering key.
  */
 import { asSlot, type Slot } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
+import type { Features } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -98,10 +98,9 @@ export function decodeSchedule(key: KeyText, record: RecordText): StoredSchedule
   };
 }
 
-/** Returns the cluster version that a schedule needs. */
-export function versionOfSchedule({ cron, orderingKey }: Schedule): number {
-  if (orderingKey !== undefined) return featureVersions.orderedSchedules;
-  return hasDenoForms(cron) ? featureVersions.denoCronForms : featureVersions.schedules;
+export function featuresOfSchedule({ cron, orderingKey }: Schedule): Features {
+  const isOrdered = orderingKey !== undefined;
+  return ['schedules', hasDenoForms(cron) && 'denoCronForms', isOrdered && 'orderedSchedules'];
 }
 
 /** Reads all schedules of a database by name, or only the one with `name`. */

@@ -12,7 +12,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { decodeHeader, encodeHeader } from './snapshot-format.ts';
 import type { SnapshotHeader, SnapshotTotals } from './snapshot-format.ts';
 
-export type SnapshotProgress = {
+export type SnapshotMarker = {
   readonly header: SnapshotHeader;
   /** Number of the next chunk. */
   readonly next: number;
@@ -31,7 +31,7 @@ export type SnapshotProgress = {
 const title = 'kvorum snapshot-note 1';
 const fields = ['header', 'next', 'lastKey', 'records', 'bytes', 'crc32', 'stage'] as const;
 
-export function putSnapshotMarker(marker: SnapshotProgress): EngineWrite {
+export function putSnapshotMarker(marker: SnapshotMarker): EngineWrite {
   const { header, next, lastKey, totals, stage } = marker;
   const value = encodeSealedText(title, [
     [fields[0], asBuffer(encodeHeader(header)).toString('hex')],
@@ -46,7 +46,7 @@ export function putSnapshotMarker(marker: SnapshotProgress): EngineWrite {
 }
 
 /** Returns the stored marker, if any. Throws `CorruptionError` if it is damaged. */
-export function findSnapshotMarker(engine: Engine): SnapshotProgress | undefined {
+export function findSnapshotMarker(engine: Engine): SnapshotMarker | undefined {
   const value = engine.get(snapshotMarkerKey);
   if (value === undefined) return undefined;
   const text = decodeSealedText(bytesOfText(value), title, fields);

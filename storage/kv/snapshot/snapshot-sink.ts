@@ -27,7 +27,7 @@ import { putLookupMarker } from '../lookup-marker.ts';
 import { addToTotals, decodeHeader, decodeChunk, noTotals } from './snapshot-format.ts';
 import type { SnapshotRecord, SnapshotTotals } from './snapshot-format.ts';
 import { findSnapshotMarker, putSnapshotMarker } from './snapshot-marker.ts';
-import type { SnapshotProgress } from './snapshot-marker.ts';
+import type { SnapshotMarker } from './snapshot-marker.ts';
 import { SnapshotReadBack } from './snapshot-read-back.ts';
 import { isSame, requireSnapshotId, StagingSink } from './staging-sink.ts';
 import type { SinkDeps, StagedSnapshot } from './staging-sink.ts';
@@ -42,7 +42,7 @@ const readBackRatio = 2;
 const roomWaitMsMax = 30_000;
 
 /** The writes for one chunk. */
-type Step = { readonly marker: SnapshotProgress; readonly records: readonly SnapshotRecord[] };
+type Step = { readonly marker: SnapshotMarker; readonly records: readonly SnapshotRecord[] };
 
 export class StagedSnapshotSink extends StagingSink {
   readonly #deps: SinkDeps;
@@ -50,7 +50,7 @@ export class StagedSnapshotSink extends StagingSink {
   /** Wraps the engine of `#staged`. */
   readonly #engine: CheckedEngine;
   /** Undefined until the header arrives. */
-  #marker: SnapshotProgress | undefined;
+  #marker: SnapshotMarker | undefined;
   readonly #readBack: SnapshotReadBack;
   /** Records up to this key are in table files. Only they are read back early; others would come from memory. */
   #flushedKey: KeyText = '';
@@ -71,7 +71,7 @@ export class StagedSnapshotSink extends StagingSink {
   private constructor(
     meta: SnapshotMeta,
     staged: StagedEngine,
-    marker: SnapshotProgress | undefined,
+    marker: SnapshotMarker | undefined,
     deps: SinkDeps,
   ) {
     super(meta);
@@ -202,7 +202,7 @@ export class StagedSnapshotSink extends StagingSink {
   }
 
   /** Verifies the staged records and adds the state machine's metadata, unless that was done before a crash. */
-  async #finalize(marker: SnapshotProgress): Promise<void> {
+  async #finalize(marker: SnapshotMarker): Promise<void> {
     if (marker.stage !== 'received') return;
     await this.#verify(marker.totals);
     const whole = { ...marker, stage: 'whole' } as const;
@@ -227,7 +227,7 @@ export class StagedSnapshotSink extends StagingSink {
   }
 }
 
-function nextStep(before: SnapshotProgress, chunk: SnapshotChunk): Step {
+function nextStep(before: SnapshotMarker, chunk: SnapshotChunk): Step {
   if (before.stage !== 'receiving')
     throw new SnapshotRejectedError('received a chunk after the last one');
   const decoded = decodeChunk(chunk.bytes);
@@ -277,7 +277,7 @@ function tryFindMarker(
   engine: Engine,
 ):
   | { readonly kind: 'none' | 'damaged' }
-  | { readonly kind: 'marker'; readonly marker: SnapshotProgress } {
+  | { readonly kind: 'marker'; readonly marker: SnapshotMarker } {
   try {
     const marker = findSnapshotMarker(new CheckedEngine(engine, snapshotMarkerKey));
     return marker === undefined ? { kind: 'none' } : { kind: 'marker', marker };

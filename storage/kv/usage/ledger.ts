@@ -63,7 +63,7 @@ export interface UsageReads {
   findOverestimated(): number | undefined;
 }
 
-export class Ledger implements UsageReads {
+export class UsageLedger implements UsageReads {
   readonly #catalog: Catalog;
   #accounts = new Map<number, Account>();
   /** Those with a `size`. Apply must not depend on the order, which differs after a restart. */
@@ -81,8 +81,12 @@ export class Ledger implements UsageReads {
     this.#catalog = catalog;
   }
 
-  static async read(engine: Engine, catalog: Catalog, clusterVersion: number): Promise<Ledger> {
-    const ledger = new Ledger(catalog);
+  static async read(
+    engine: Engine,
+    catalog: Catalog,
+    clusterVersion: number,
+  ): Promise<UsageLedger> {
+    const ledger = new UsageLedger(catalog);
     if (clusterVersion < featureVersions.usage) return ledger;
     await forEachRecord(engine, usagePrefix, (key, record) => {
       const account = decodeAccount(wordAt(key, usagePrefix.length), record);
@@ -94,8 +98,8 @@ export class Ledger implements UsageReads {
   }
 
   /** See `Executor.fork`. */
-  fork(catalog: Catalog): Ledger {
-    const fork = new Ledger(catalog);
+  fork(catalog: Catalog): UsageLedger {
+    const fork = new UsageLedger(catalog);
     fork.#accounts = new MapFork(this.#accounts, copyOf);
     fork.#limited = new MapFork(
       this.#limited,

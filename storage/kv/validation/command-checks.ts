@@ -1,5 +1,5 @@
 /** Checks what another node has sent, before it is proposed (N-9). No function here throws for its input. */
-import { featureVersions, validateIndex } from '../../../api/model/index.ts';
+import { validateIndex, versionFor, type FeatureName } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
@@ -7,7 +7,7 @@ import { groupNumbersMax } from '../groups/group-ids.ts';
 import { fromStoredRecords, isDirectoryKey } from '../groups/group-records.ts';
 import { findImportRecordProblem } from '../import-records.ts';
 import { findLoadProblem } from '../load/load-checks.ts';
-import { versionToMove } from '../load/load-version.ts';
+import { featuresToMove } from '../load/load-version.ts';
 import type { AtomicCommand, ClientCommand } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { kindOf } from '../records/kinds.ts';
@@ -16,20 +16,20 @@ import { decodeAccount } from '../usage/account.ts';
 import { hasSafeNumbers, isName, numberMax } from './bounds.ts';
 import { isValidRecord, passes } from './record-checks.ts';
 
-const changeVersions: Readonly<Record<NonNullable<wire.GroupChange['kind']>, number>> = {
-  enlist: featureVersions.groups,
-  putGroup: featureVersions.groups,
-  putResidence: featureVersions.groups,
-  create: featureVersions.groups,
+const changeFeatures: Readonly<Record<NonNullable<wire.GroupChange['kind']>, FeatureName>> = {
+  enlist: 'groups',
+  putGroup: 'groups',
+  putResidence: 'groups',
+  create: 'groups',
   // Apply passes over the kinds of record that its version lacks.
-  mirror: featureVersions.groups,
-  step: featureVersions.groups,
-  swap: featureVersions.groups,
-  stale: featureVersions.groupHistories,
-  replaced: featureVersions.groupHistories,
-  merge: featureVersions.groupHistories,
-  listLoaded: featureVersions.placedLoads,
-  dropLoad: featureVersions.placedLoads,
+  mirror: 'groups',
+  step: 'groups',
+  swap: 'groups',
+  stale: 'groupHistories',
+  replaced: 'groupHistories',
+  merge: 'groupHistories',
+  listLoaded: 'placedLoads',
+  dropLoad: 'placedLoads',
 };
 
 /** Returns what is wrong with a decoded command, if anything. `clusterVersionOf` takes only a command that has passed. */
@@ -68,11 +68,13 @@ export function findDirectoryProblem(records: readonly wire.StoredRecord[]): str
 
 /** Returns the lowest cluster version at which a valid change may be proposed. */
 export function versionOfChange({ kind = 'step', step }: wire.GroupChange): number {
-  let version = step?.action === 'setAside' ? featureVersions.groupHistories : changeVersions[kind];
-  if (step?.copy?.position !== undefined) version = featureVersions.resumedMoves;
-  for (const [key, record] of fromStoredRecords(step?.copy?.records ?? []))
-    version = Math.max(version, versionToMove(key, record));
-  return version;
+  const records = [...fromStoredRecords(step?.copy?.records ?? [])];
+  return versionFor([
+    changeFeatures[kind],
+    step?.action === 'setAside' && 'groupHistories',
+    step?.copy?.position !== undefined && 'resumedMoves',
+    ...records.flatMap(([key, record]) => featuresToMove(key, record)),
+  ]);
 }
 
 /** Every forwarded write passes here, so this checks only what would stop apply. */

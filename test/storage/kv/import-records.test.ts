@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { versionFor } from '../../../api/model/index.ts';
 import { asSlot } from '../../../base/brand.ts';
 import {
   clusterVersionOf,
@@ -6,7 +7,7 @@ import {
   readImportRecord,
   storesMore,
 } from '../../../storage/index.ts';
-import { versionToMove } from '../../../storage/kv/load/load-version.ts';
+import { featuresToMove } from '../../../storage/kv/load/load-version.ts';
 import { SizeScan } from '../../../storage/kv/usage/size-scan.ts';
 import { isValidRecord } from '../../../storage/kv/validation/record-checks.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
@@ -80,7 +81,10 @@ test('a full database refuses a new or larger record, until one is deleted', asy
 });
 
 test('the command, and a move of its record, need cluster version 6', () => {
-  expect([clusterVersionOf(setOf('a', '')), versionToMove('c\0\0\0\0a', 'YQ')]).toEqual([6, 6]);
+  expect([
+    clusterVersionOf(setOf('a', '')),
+    versionFor(featuresToMove('c\0\0\0\0a', 'YQ')),
+  ]).toEqual([6, 6]);
 });
 
 test.each([

@@ -181,7 +181,7 @@ describe('a flipped bit in a table or value file', () => {
       await stepMigration(machine, clock);
       expect((await entriesOf(machine)).length).toBeGreaterThan(20);
     };
-    await use(exportAll, { isSalvaged: true });
+    await use(exportAll, { toleratesDamage: true });
   });
 
   test('of format 4 gets no checksum from the migration', async () => {

@@ -46,7 +46,7 @@ test.each(['j', 's'])(
     const { path, use, entries } = await makeCheckedState();
     await damageRecord(path, prefix);
     await expect(use(() => undefined)).rejects.toThrow(CorruptionError);
-    expect(await use(entriesOf, { isSalvaged: true })).toEqual(entries);
+    expect(await use(entriesOf, { toleratesDamage: true })).toEqual(entries);
   },
 );
 
@@ -57,9 +57,9 @@ test('a list in a salvage skips and logs a damaged entry, and a snapshot still f
   const { path, use, entries, warnings } = await makeCheckedState();
   const key = await damageRecord(path, 'd', 9);
   await expect(use(entriesOf)).rejects.toThrow(CorruptionError);
-  expect(await use(entriesOf, { isSalvaged: true })).toEqual(entries.toSpliced(9, 1));
+  expect(await use(entriesOf, { toleratesDamage: true })).toEqual(entries.toSpliced(9, 1));
   expect(warnings).toEqual([{ key }]);
-  await expect(use(send, { isSalvaged: true })).rejects.toThrow(CorruptionError);
+  await expect(use(send, { toleratesDamage: true })).rejects.toThrow(CorruptionError);
 });
 
 test('a page of only damaged entries does not end the list', async () => {
@@ -87,7 +87,7 @@ test('a salvage applies further entries over damaged ones', async () => {
       applyHistory(machine, LAST + 50);
       expect(machine.lastApplied).toBe(LAST + 50);
     },
-    { isSalvaged: true },
+    { toleratesDamage: true },
   );
 });
 

@@ -29,7 +29,7 @@ test("whichever records of a group's catalog are lost, a served database has the
     await detachState(engine, { indexAfter: (last) => last + 1000, stopsBackup: true });
 
     const machine = await openMachine(new MemoryDirectory(contents), immediateClock, {
-      isSalvaged: true,
+      toleratesDamage: true,
     });
     const { catalog } = machine;
     const owner = catalog.slots.ownerOf(neighbour.slot);

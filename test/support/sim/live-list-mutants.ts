@@ -44,8 +44,8 @@ export const liveListMutants: readonly SimMutant[] = [
     ...listed,
     rule: 'A-9: a live list misses the build or the drop of its index',
     indexes: true,
-    file: 'storage/kv/applied-state',
-    find: `watchedPages.onIndexChanged(index)`,
+    file: 'storage/kv/changes/watchers',
+    find: `this.pages.onIndexChanged(index)`,
     replace: `void index`,
   },
 ];

@@ -40,8 +40,8 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
   },
   {
     rule: 'ranges: a deletion does not wake a watch',
-    file: 'storage/kv/applied-state',
-    find: `this.#deps.watchedKeys.onRangeDeleted(range);`,
+    file: 'storage/kv/changes/watchers',
+    find: `this.keys.onRangeDeleted(range);`,
     replace: ``,
     seedsMax: 120,
   },

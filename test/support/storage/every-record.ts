@@ -190,6 +190,6 @@ export async function salvage(store: Store, damaged: string): Promise<DrivenMach
   await checked.write([...store].map(([key, value]) => ({ kind: 'put', key, value })));
   await engine.write([{ kind: 'put', key: damaged, value: `${engine.get(damaged)}!` }]);
   const directory = new MemoryDirectory(contents);
-  const machine = await openMachine(directory, immediateClock, { isSalvaged: true });
+  const machine = await openMachine(directory, immediateClock, { toleratesDamage: true });
   return new DrivenMachine(machine, directory);
 }

@@ -26,7 +26,7 @@ export async function makeCheckedState(): Promise<{
   const warnings: unknown[] = [];
   const logger = { ...silentLogger, warn: (fields: unknown) => void warnings.push(fields) };
   const use = async <T>(work: (machine: KvStateMachine) => T | Promise<T>, options = {}) => {
-    const engineDirectory = await openLevelDirectory(directory, 'isSalvaged' in options);
+    const engineDirectory = await openLevelDirectory(directory, 'toleratesDamage' in options);
     let machine: KvStateMachine | undefined;
     try {
       const deps = { directory: engineDirectory, clock, logger, onFatal: () => undefined };

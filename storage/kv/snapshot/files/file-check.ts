@@ -6,6 +6,7 @@
  * the migration. These *suspects* must prove to be dead once the engine is open.
  */
 import type { Clock } from '../../../../base/clock.ts';
+import { nextTurn } from '../../../../base/waits.ts';
 import { BlockingBudget } from '../../../engine/blocking-budget.ts';
 import { fetchesAtOnceMax } from '../../../engine/engine.ts';
 import type { LinkedFile } from '../../../engine/engine.ts';
@@ -74,7 +75,7 @@ export class FileCheck {
       if (file === undefined || this.#checkedCount >= fileCount) return;
       if (done >= turnEnd) {
         await this.suspects.spill();
-        await this.#pause();
+        await nextTurn(this.#clock);
         turnEnd = done + bytesPerTurn;
       }
       this.#steps ??= this.#checkFile(file);
@@ -140,9 +141,5 @@ export class FileCheck {
       check(value);
     } else this.#fetches.push(async () => check(await this.#staged.fetch(name, position, length)));
     return length;
-  }
-
-  async #pause(): Promise<void> {
-    await new Promise<void>((resolve) => this.#clock.soon(resolve));
   }
 }

@@ -304,7 +304,7 @@ test('the scrub finds a damaged pointer, and a salvage keeps the intact definiti
   await damaged.close();
   for (const prefix of ['mindexes', 'n']) await damageRecord(level, prefix);
   const machine = await openMachine(await openLevelDirectory(path, true), immediateClock, {
-    isSalvaged: true,
+    toleratesDamage: true,
   });
   expect(statesOf({ machine }, 0)).toEqual({ ...states, by_email: undefined });
   await machine.close();

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { versionFor } from '../../../../api/model/index.ts';
 import { versionstampAt, type Enqueue } from '../../../../api/model/index.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import {
@@ -15,7 +16,7 @@ import {
 } from '../../../../storage/index.ts';
 import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { findLoadProblem } from '../../../../storage/kv/load/load-checks.ts';
-import { versionToMove } from '../../../../storage/kv/load/load-version.ts';
+import { featuresToMove } from '../../../../storage/kv/load/load-version.ts';
 import { countEnqueued } from '../../../../storage/kv/queue/queue-changes.ts';
 import { QueueCommit } from '../../../../storage/kv/queue/queue-commit.ts';
 import { isLinkKey, isMessageKey } from '../../../../storage/kv/queue/queue-keys.ts';
@@ -219,7 +220,7 @@ test('each record needs version 4, and a load refuses it if malformed', () => {
   for (const [key, record] of three) {
     const check = (text: string) =>
       findLoadProblem({ kind: 'records', chunk: encodeRecords([[key, text]]) });
-    expect([versionToMove(key, record), check(record)]).toEqual([4, undefined]);
+    expect([versionFor(featuresToMove(key, record)), check(record)]).toEqual([4, undefined]);
     expect(check(`${record} 1`)).toMatch(/no valid/);
   }
 });
@@ -243,7 +244,9 @@ test('only an ordered first message takes a lease, which needs version 5 and end
   ];
   driven.apply({ ...atomic({}), enqueues });
   const versions = async () =>
-    (await driven.storedKeys('q')).map((key) => versionToMove(key, driven.machine.findStored(key)));
+    (await driven.storedKeys('q')).map((key) =>
+      versionFor(featuresToMove(key, driven.machine.findStored(key))),
+    );
   for (const failedReject of [
     [1, 2],
     [0, 2],

@@ -8,11 +8,11 @@ import {
   findSnapshotMarker,
   putSnapshotMarker,
 } from '../../../../storage/kv/snapshot/snapshot-marker.ts';
-import type { SnapshotProgress } from '../../../../storage/kv/snapshot/snapshot-marker.ts';
+import type { SnapshotMarker } from '../../../../storage/kv/snapshot/snapshot-marker.ts';
 import { metaAt } from '../../../support/storage/machine-snapshots.ts';
 
 const META = metaAt({ index: 40, term: 3 });
-const MARKER: SnapshotProgress = {
+const MARKER: SnapshotMarker = {
   header: { meta: META, mark: { ...META.last, now: asWallMs(5), hash: emptyHash } },
   next: 7,
   lastKey: 'd\0\0\0\0\n\xff',

@@ -8,23 +8,23 @@ import type { HashMismatch } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { CorruptionError } from '../errors.ts';
 import { decodeSealedText, encodeSealedText } from '../sealed-text.ts';
-import { bytesOfText, fenceMarkerKey, textOfBytes } from './model/keyspace.ts';
+import { bytesOfText, mismatchMarkerKey, textOfBytes } from './model/keyspace.ts';
 
 const title = 'kvorum fence-note 1';
 const fields = ['index', 'hash', 'quorumHash'] as const;
 
-export function putFence({ index, hash, quorumHash }: HashMismatch): EngineWrite {
+export function putMismatch({ index, hash, quorumHash }: HashMismatch): EngineWrite {
   const value = encodeSealedText(title, [
     [fields[0], String(index)],
     [fields[1], hash],
     [fields[2], quorumHash],
   ]);
-  return { kind: 'put', key: fenceMarkerKey, value: textOfBytes(value) };
+  return { kind: 'put', key: mismatchMarkerKey, value: textOfBytes(value) };
 }
 
-/** Returns the stored fence, if any. Throws `CorruptionError` if it is damaged. */
-export function findFence(engine: Engine): HashMismatch | undefined {
-  const value = engine.get(fenceMarkerKey);
+/** Returns the stored mismatch, if any. Throws `CorruptionError` if it is damaged. */
+export function findMismatch(engine: Engine): HashMismatch | undefined {
+  const value = engine.get(mismatchMarkerKey);
   if (value === undefined) return undefined;
   const text = decodeSealedText(bytesOfText(value), title, fields);
   const [index, hash, quorumHash] = text.kind === 'valid' ? text.values : [];
