@@ -7,7 +7,6 @@ import { isCount, asNodeId } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
 import * as wire from '../../protos/gen/storage.ts';
 import type { Entry } from '../../raft/index.ts';
-import { decodeBlobResult, encodeBlobResult } from './blobs/blob-codec.ts';
 import { decodeCount, decodeRefusal, encodeCount, unknown } from './codec-fields.ts';
 import { decodeMutation, mutationOf } from './commands/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
@@ -32,6 +31,7 @@ import { asBuffer } from './model/keyspace.ts';
 import { decodeEnqueue, encodeEnqueue } from './queue/queue-codec.ts';
 import type { Origin } from './model/origin.ts';
 import { isCaller } from './results/result-record.ts';
+import type { BlobOutcome, BlobResult } from './model/blob.ts';
 
 /** The caller owns the returned bytes. */
 export function encodeCommand(command: Command): Uint8Array {
@@ -317,4 +317,22 @@ export function encodeReading(reading: ClockReading): Uint8Array {
 export function readingOf({ kind, command }: Entry): ClockReading | undefined {
   if (kind !== 'leaderStart' || command.length === 0) return undefined;
   return decoding(() => wire.ClockReading.decode(asBuffer(command)));
+}
+
+const wireOutcome = wire.BlobOutcome;
+const outcomes: readonly (readonly [BlobOutcome, wire.BlobOutcome])[] = [
+  ['done', wireOutcome.BLOB_OUTCOME_DONE],
+  ['notFound', wireOutcome.BLOB_OUTCOME_NOT_FOUND],
+  ['tooLarge', wireOutcome.BLOB_OUTCOME_TOO_LARGE],
+  ['chunkDiffers', wireOutcome.BLOB_OUTCOME_CHUNK_DIFFERS],
+];
+
+function encodeBlobResult({ outcome, blob }: BlobResult): wire.IBlobResult {
+  return { outcome: outcomes.find(([name]) => name === outcome)?.[1], blob };
+}
+
+function decodeBlobResult(result: wire.BlobResult): BlobResult {
+  const outcome = outcomes.find(([, number]) => number === result.outcome)?.[0];
+  if (outcome === undefined) throw unknown('a blob result of an unknown kind');
+  return { kind: 'blob', outcome, blob: decodeCount(result.blob) };
 }

@@ -1,12 +1,15 @@
 /** The leader's upkeep. It touches no read: it removes only what log time or a tombstone already hides. */
-import { decodeTerm } from '../codec-fields.ts';
+import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { joinWrites } from '../effects.ts';
-import { decodeReclaim, encodeReclaim } from '../ranges/reclaim-codec.ts';
 import { nothing, onlyJumps } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 import { hasJumps, jumpForTerm } from '../apply-jumps.ts';
 import { spacesAtRise } from '../results/old-replacements.ts';
 import { countResults } from '../results/shares.ts';
+import { asTerm } from '../../../base/brand.ts';
+import type * as wire from '../../../protos/gen/storage.ts';
+import type { ReclaimRangesCommand } from '../model/command.ts';
+import { asBuffer, bytesOfText, textOfBytes } from '../model/keyspace.ts';
 
 export const maintenanceCommands: Definitions<
   'raiseClusterVersion' | 'expireEntries' | 'reclaimRanges'
@@ -54,3 +57,28 @@ export const maintenanceCommands: Definitions<
     },
   },
 };
+
+function encodeReclaim({ term, steps }: ReclaimRangesCommand): wire.IReclaimRanges {
+  return {
+    term,
+    steps: steps.map(({ versionstamp, from, next, keys }) => ({
+      versionstamp: Buffer.from(versionstamp, 'hex'),
+      from: bytesOfText(from),
+      next: bytesOfText(next),
+      keys: keys.map((key) => bytesOfText(key)),
+    })),
+  };
+}
+
+function decodeReclaim({ term, steps }: wire.ReclaimRanges): ReclaimRangesCommand {
+  return {
+    kind: 'reclaimRanges',
+    term: asTerm(decodeCount(term)),
+    steps: steps.map(({ versionstamp, from, next, keys }) => ({
+      versionstamp: asBuffer(versionstamp).toString('hex'),
+      from: textOfBytes(from),
+      next: textOfBytes(next),
+      keys: keys.map((key) => textOfBytes(key)),
+    })),
+  };
+}

@@ -5,7 +5,7 @@ import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { featuresToLoad } from '../load/load-version.ts';
 import { bytesOfCheck, isCountCheck } from '../range-checks/checked-range.ts';
-import { featuresOfSchedule } from '../schedule/schedule-record.ts';
+import { featuresOfSchedule } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import { repeatsOrExpires } from '../separate-commits.ts';
 import type { ApplyPosition } from '../session/sessions.ts';

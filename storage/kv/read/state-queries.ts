@@ -38,10 +38,16 @@ import { plainSpace } from '../results/spaces.ts';
 import { findFirstResult, idempotencyKey } from '../session/idempotency.ts';
 import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
 import type { Touches } from '../touches/touches.ts';
-import { touchesOf } from '../touches/entry-touches.ts';
 import type { UsageReads } from '../usage/ledger.ts';
 import { ChangedKeys } from '../groups/changed-keys.ts';
 import type { DatabaseRecords } from '../groups/database-records.ts';
+import { KvorumError } from '../../../base/errors.ts';
+import { commandOf, readingOf } from '../command-codec.ts';
+import type { EarlierState } from '../commands/definition.ts';
+import { touchesOfMutations } from '../commands/mutations.ts';
+import { definitionOf } from '../commands/table.ts';
+import { everything, nothing, onlyJumps } from '../touches/touches.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -332,5 +338,25 @@ export abstract class StateQueries {
     const record = this.state.find(key);
     if (record === undefined || attemptsOfMessage(record) !== attempts) return undefined;
     return decodeQueuedMessage(record);
+  }
+}
+
+export function touchesOf(entry: Entry, state: EarlierState): Touches {
+  try {
+    const command = commandOf(entry);
+    if (command === undefined) return readingOf(entry) === undefined ? nothing : onlyJumps;
+    if (command.kind === 'atomic' && command.importedIndex !== undefined)
+      return { ...everything, movesSlots: true };
+    // Enqueues and acknowledgements write no user key.
+    if (command.kind === 'atomic')
+      return touchesOfMutations(
+        command,
+        asLogIndex(entry.index + state.catalog.slots.offsetOf(command.database)),
+      );
+    return definitionOf(command.kind).touches(command, state);
+  } catch (error) {
+    // An unknown command or a damaged record: applying the entry will report it.
+    if (error instanceof KvorumError) return everything;
+    throw error;
   }
 }

@@ -1,4 +1,6 @@
 /** The forms of an expression that `Deno.cron` has and the cron library lacks. Whatever the library accepts stays as it is. */
+import type { Features } from '../../../api/model/index.ts';
+import type { Schedule } from '../model/schedule.ts';
 import type { TickFrom } from './time-zone.ts';
 
 /** `names` are those of the values from `min` on. */
@@ -94,4 +96,9 @@ function beforeLastDay(daily: TickFrom, days: number, isNearestWeekday: boolean)
 function daysToWeekday(day: Date): number {
   if (day.getUTCDay() === 6) return day.getUTCDate() === 1 ? 2 : -1;
   return day.getUTCDay() === 0 ? 1 : 0;
+}
+
+export function featuresOfSchedule({ cron, orderingKey }: Schedule): Features {
+  const isOrdered = orderingKey !== undefined;
+  return ['schedules', hasDenoForms(cron) && 'denoCronForms', isOrdered && 'orderedSchedules'];
 }

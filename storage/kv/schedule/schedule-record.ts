@@ -9,14 +9,12 @@
  * version 6, the message may have an ordering key.
  */
 import { asSlot, type Slot } from '../../../base/brand.ts';
-import type { Features } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Schedule } from '../model/schedule.ts';
 import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from '../queue/queued-message.ts';
 import type { ReadView } from '../read/reader.ts';
-import { hasDenoForms } from './deno-forms.ts';
 
 /** Per database. Changing it changes the log format (N-6). */
 export const schedulesMax = 100;
@@ -96,11 +94,6 @@ export function decodeSchedule(key: KeyText, record: RecordText): StoredSchedule
     fromMs,
     ...(orderingKey !== undefined && { orderingKey }),
   };
-}
-
-export function featuresOfSchedule({ cron, orderingKey }: Schedule): Features {
-  const isOrdered = orderingKey !== undefined;
-  return ['schedules', hasDenoForms(cron) && 'denoCronForms', isOrdered && 'orderedSchedules'];
 }
 
 /** Reads all schedules of a database by name, or only the one with `name`. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { asLogIndex } from '../../../../base/brand.ts';
 import { Memtable } from '../../../../storage/kv/memtable/memtable.ts';
-import { findViewsToEnd } from '../../../../storage/kv/memtable/pinned-memtables.ts';
+import { findViewsToEnd } from '../../../../storage/kv/read/open-views.ts';
 import { encoded } from '../../../support/storage/encoded-writes.ts';
 
 /** Returns a memtable that uses `size` bytes. */
