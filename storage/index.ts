@@ -116,9 +116,9 @@ export type { Token } from './kv/catalog/catalog-record.ts';
 export { hasKeys, issuerLimits } from './kv/catalog/issuers.ts';
 export type { SigningKey, StoredIssuer } from './kv/catalog/key-ring.ts';
 export { changesAccess, changesKeyRing } from './kv/model/catalog-command.ts';
-export { deriveNumber } from './kv/groups/history.ts';
+export { deriveNumber } from './kv/directory/history.ts';
 export { defaultDatabaseName } from './kv/catalog/catalog.ts';
-export { ChangeCursor, type ChangeSource } from './kv/catalog/change-journal.ts';
+export { ChangeCursor, type ChangeSource } from './kv/directory/change-journal.ts';
 export type { CatalogReads } from './kv/catalog/catalog.ts';
 export type { Slots } from './kv/catalog/slots.ts';
 export type { ChangeReads, ChangesRead } from './kv/changes/change-log.ts';
@@ -197,15 +197,11 @@ export {
   findCommandProblem,
   findDirectoryProblem,
   versionOfChange,
-} from './kv/validation/command-checks.ts';
+} from './kv/commands/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
 export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
 export { hasDenoForms } from './kv/schedule/deno-forms.ts';
-export {
-  encodeSchedule,
-  readSchedules,
-  type StoredSchedule,
-} from './kv/schedule/schedule-record.ts';
+export { encodeSchedule, readSchedules, type StoredSchedule } from './kv/queue/schedule-record.ts';
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';
 export type { EncodedRange, KeyRange, ReadView } from './kv/read/reader.ts';
@@ -220,7 +216,7 @@ export {
   isCountCheck,
   matchRange,
   rangeCheckOf,
-} from './kv/range-checks/checked-range.ts';
+} from './kv/model/checked-range.ts';
 export type { Contender } from './kv/range-checks/contender.ts';
 export type { TrackedRange } from './kv/range-checks/tracked-range.ts';
 export type { Touches } from './kv/touches/touches.ts';
@@ -243,12 +239,12 @@ export type { KeyWatch } from './kv/changes/watched-keys.ts';
 export type { PageWatch, WatchedPages } from './kv/changes/watched-pages.ts';
 export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
-export { countOfListed, type ListedEntry, type RangeScan } from './kv/read/range-scan.ts';
+export { countOfListed, type ListedEntry, type RangeScan } from './kv/scan/range-scan.ts';
 export { isBlobRecordKey } from './kv/blobs/blob-record.ts';
 export { encodeBlobHeader, readInlineBlobSize, readUploadedBlobSize } from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf, costOf, storesMore } from './kv/commands/table.ts';
-export type { StoredBlob } from './kv/read/state-queries.ts';
+export type { StoredBlob } from './kv/state-queries.ts';
 export { MassDeletion } from './compaction/mass-deletion.ts';
 export { shippedIndexIn } from './kv/backup/backup-codec.ts';
 export { readStoredTimeout, storeTimeout } from './identity/stored-timeout.ts';
@@ -261,7 +257,7 @@ export {
   setAside,
   setAsideMax,
 } from './repair/set-aside.ts';
-export { UsageMeter } from './kv/usage/usage-meter.ts';
+export { UsageMeter } from './kv/usage-meter.ts';
 export * from './kv/groups/index.ts';
 export type { Writes } from './kv/effects.ts';
 export type { CatalogResult } from './kv/model/catalog-command.ts';
@@ -280,7 +276,7 @@ export { inheritResults, readEarlierResults } from './kv/results/inherited.ts';
 export { knownReplacementOf, resultSpaceOf } from './kv/results/old-replacements.ts';
 export { callerOf } from './kv/results/result-record.ts';
 export { keyInSpace, recordsInSpace } from './kv/results/space-change.ts';
-export type { ResultSpace } from './kv/results/spaces.ts';
+export type { ResultSpace } from './kv/catalog/result-spaces.ts';
 export { replayEntries } from './kv/prefetch/replay.ts';
 export { levelFreezer, type EngineFreezer } from './engine/frozen/frozen-engine.ts';
 export { cursorAfter, firstCursor, type BackupCursor } from './kv/snapshot/database-backup.ts';

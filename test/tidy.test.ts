@@ -113,6 +113,18 @@ const table: readonly {
     reason: 'import cycle: raft/a.ts -> raft/b.ts -> raft/a.ts',
   },
   {
+    name: 'the subfolders of storage/kv import downward',
+    rule: rules.upwardKvImports,
+    bad: sample({ 'storage/kv/model/a.ts': importing('../catalog/slots.ts') }),
+    reason: 'model is below catalog',
+  },
+  {
+    name: 'every subfolder of storage/kv has a place in the order',
+    rule: rules.upwardKvImports,
+    bad: sample({ 'storage/kv/new/a.ts': '' }),
+    reason: 'no place in kvOrder',
+  },
+  {
     name: 'every cited rule is defined',
     rule: rules.undefinedRules,
     bad: sample({ 'docs/internals/rules.md': '- **E-1** A rule.', 'a.ts': '// (E-1), (E-2)' }),

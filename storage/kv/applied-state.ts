@@ -55,7 +55,7 @@ import { RowCache } from './read/row-cache.ts';
 import { ShadowedRuns } from './read/shadowed-runs.ts';
 import { StateHash } from './state-hash.ts';
 import type { Watchers } from './changes/watchers.ts';
-import type { Span } from './read/range-scan.ts';
+import type { Span } from './scan/range-scan.ts';
 import type { KnownSizes } from './usage/known-sizes.ts';
 import { IndexProgress } from './indexes/index-progress.ts';
 import type { CutRecord } from './usage/record-size.ts';

@@ -6,8 +6,8 @@
  * Clients see the rejection messages, which copy Deno KV's verbatim.
  */
 import type { Slot } from '../../base/brand.ts';
-import type { Tally } from './commands/mutation-effects.ts';
-import { mutationOf } from './commands/mutations.ts';
+import type { Tally } from './mutations/mutation-effects.ts';
+import { mutationOf } from './mutations/mutations.ts';
 import { CommitDraft } from './commit-draft.ts';
 import type { Effects, FindRecord } from './effects.ts';
 import { noWrites } from './effects.ts';

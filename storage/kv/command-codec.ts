@@ -8,7 +8,7 @@ import { assertNever, invariant } from '../../base/invariant.ts';
 import * as wire from '../../protos/gen/storage.ts';
 import type { Entry } from '../../raft/index.ts';
 import { decodeCount, decodeRefusal, encodeCount, unknown } from './codec-fields.ts';
-import { decodeMutation, mutationOf } from './commands/mutations.ts';
+import { decodeMutation, mutationOf } from './mutations/mutations.ts';
 import { commandKinds, definitionOf } from './commands/table.ts';
 import { decodeCatalogResult, encodeCatalogResult } from './catalog/catalog-codec.ts';
 import type {

@@ -17,7 +17,7 @@ import {
   recordVersionstamp,
 } from './model/record.ts';
 import { contains } from './ranges/tombstone.ts';
-import type { Span } from './read/range-scan.ts';
+import type { Span } from './scan/range-scan.ts';
 
 /** What follows a key in the keys of its inline blob's chunks. */
 export const inlineChunkSuffixes = Array.from({ length: inlineBlob.chunksMax }, (_, number) =>

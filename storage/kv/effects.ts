@@ -2,7 +2,7 @@
 import type { CommandResult } from './model/command.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import type { KeyText } from './model/keyspace.ts';
-import type { Span } from './read/range-scan.ts';
+import type { Span } from './scan/range-scan.ts';
 import type { RecordText } from './model/record.ts';
 
 /** The new record per storage key, undefined for a deletion. The order is the same on every node. */

@@ -12,7 +12,7 @@ import { textOfWord, userDataPrefixBytes, type KeyText } from './model/keyspace.
 import type { RecordText } from './model/record.ts';
 import type { ReadView } from './read/reader.ts';
 import { prefixOf } from './records/kinds.ts';
-import { readPage } from './records/pager.ts';
+import { readPage } from './scan/pager.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 
 const idCharactersMax = 64;

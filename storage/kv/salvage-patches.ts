@@ -26,7 +26,7 @@ import {
 import { recordVersionstamp } from './model/record.ts';
 import { decodeQueueKey, isHeldKey, isMessageKey, queueSummaryKey } from './queue/queue-keys.ts';
 import { decodeTombstone, encodeTombstone } from './ranges/tombstone.ts';
-import { forEachRecord } from './read/engine-scan.ts';
+import { forEachRecord } from './scan/engine-scan.ts';
 import { areIntact } from './record-checksum.ts';
 import { prefixOf, recordKinds, type RecordKind } from './records/kinds.ts';
 import { standInFor } from './salvage.ts';

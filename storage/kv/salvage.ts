@@ -3,7 +3,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Group } from '../../protos/gen/groups.ts';
 import { DamagedRecordError } from '../errors.ts';
 import { encodeBlob, idOfBlobKey } from './blobs/blob-record.ts';
-import { encodeMessage } from './groups/group-records.ts';
+import { encodeMessage } from './directory/group-records.ts';
 import type { KeyText } from './model/keyspace.ts';
 import { firstSlot, groupsPrefix, wordAt } from './model/keyspace.ts';
 import { isSummaryKey } from './queue/queue-keys.ts';

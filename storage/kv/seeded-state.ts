@@ -19,7 +19,7 @@ import {
   snapshotMarkerKey,
   textOfBytes,
 } from './model/keyspace.ts';
-import { forEachRecord } from './read/engine-scan.ts';
+import { forEachRecord } from './scan/engine-scan.ts';
 import { recordKinds } from './records/kinds.ts';
 import { noTotals } from './snapshot/snapshot-format.ts';
 import type { SnapshotRecord } from './snapshot/snapshot-format.ts';

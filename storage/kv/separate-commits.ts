@@ -16,7 +16,7 @@ import {
   versionstampWithin,
 } from '../../api/model/index.ts';
 import type { Mutation, Refusal, RefusedCommit } from '../../api/model/index.ts';
-import { deadlineOf } from './commands/mutation-effects.ts';
+import { deadlineOf } from './mutations/mutation-effects.ts';
 import type { Writes } from './effects.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import type { PointerDraft } from './indexes/pointer-draft.ts';

@@ -1,5 +1,5 @@
 /**
- * The key-value state machine: applies log entries and makes the state durable. read/state-queries.ts has its reads.
+ * The key-value state machine: applies log entries and makes the state durable. state-queries.ts has its reads.
  *
  * Writes are visible at once, in memory (applied-state.ts). A periodic checkpoint writes them to the engine with the
  * applied index in one synced batch, so the engine always holds an exact prefix of the log (D-1, D-4). After a crash,
@@ -46,7 +46,7 @@ import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
 import { ViewSnapshotSource } from './snapshot/snapshot-source.ts';
 import type { StagingSink } from './snapshot/staging-sink.ts';
 import { StateRecords } from './snapshot/state-records.ts';
-import { StateQueries } from './read/state-queries.ts';
+import { StateQueries } from './state-queries.ts';
 import { SweepSearches } from './sweep-searches.ts';
 import { Watchers } from './changes/watchers.ts';
 import type { SizeView } from './usage/size-scan.ts';

@@ -20,7 +20,7 @@ import { ClusterVersion } from './cluster-version.ts';
 import type { ExecutorState } from './executor.ts';
 import { Indexes } from './indexes/indexes.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
-import { readCount } from './read/engine-scan.ts';
+import { readCount } from './scan/engine-scan.ts';
 import type { KeyText } from './model/keyspace.ts';
 import {
   bytesOfText,

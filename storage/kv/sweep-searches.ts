@@ -15,11 +15,11 @@ import { decodeTimerKey, findDueTimers, wireOfTimerKey } from './queue/queue-tim
 import { findReclaimSteps } from './ranges/reclaim.ts';
 import type { StateView } from './read/reader.ts';
 import { planTicks } from './schedule/due-ticks.ts';
-import { isScheduleKey } from './schedule/schedule-record.ts';
+import { isScheduleKey } from './queue/schedule-record.ts';
 import { sweptMax } from './session/sessions.ts';
 import type { SweepWork } from './sweeper.ts';
 import { isFrozenKey, isFrozenSlot } from './groups/owned-commands.ts';
-import { skipping, type RangeScan } from './read/range-scan.ts';
+import { skipping, type RangeScan } from './scan/range-scan.ts';
 import { dueTimers } from './blobs/blob-record.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { removedBlobsMax } from './blobs/blobs.ts';

@@ -376,6 +376,27 @@ const lightEntries = ['cmd/main.ts', 'client/index.ts'];
 const serverPackage = /^(?:@grpc|classic-level|pino)\b/;
 const valueImport = /^(?:import|export)\s(?!type\b)[^'";=]*?\bfrom\s*['"]([^'"\n]+)['"]/gm;
 
+/** The subfolders of storage/kv, lowest first. */
+const kvOrder =
+  `records model scan memtable backup queue schedule ranges expiry indexes blobs counts usage mutations directory
+  catalog results read changes snapshot groups touches validation session load commands prefetch range-checks`.split(
+    /\s+/,
+  );
+
+/** A subfolder of storage/kv imports values only from lower subfolders. Types, and the files at the top, have no order. */
+export function upwardKvImports(tree: Tree): readonly string[] {
+  const subfolder = /^storage\/kv\/([^/]+)\//;
+  return [...tree].flatMap(([file, text]) => {
+    const from = subfolder.exec(file)?.[1];
+    if (from === undefined) return [];
+    if (!kvOrder.includes(from)) return [`${file}: ${from} has no place in kvOrder`];
+    return [...text.matchAll(valueImport)].flatMap(([, specifier = '']) => {
+      const to = subfolder.exec(resolveImport(file, specifier))?.[1] ?? from;
+      return kvOrder.indexOf(to) > kvOrder.indexOf(from) ? [`${file}: ${from} is below ${to}`] : [];
+    });
+  });
+}
+
 /** CLI commands and the client must not load server packages, which take longer to load than most requests. */
 export function eagerServerImports(tree: Tree): readonly string[] {
   return lightEntries.flatMap((entry) => {

@@ -15,7 +15,7 @@ import type { FindRecord } from '../effects.ts';
 import { type KeyText, wordAt } from '../model/keyspace.ts';
 import { asBuffer, bytesOfText, textOfIndex, textOfWord } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { prefixOf } from '../records/kinds.ts';
 
 const blobPrefix = prefixOf('blob');

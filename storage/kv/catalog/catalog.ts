@@ -19,7 +19,7 @@ import {
   type Replacement,
 } from '../../../api/model/index.ts';
 import { kindOf } from '../records/kinds.ts';
-import { belongsTo } from '../records/owners.ts';
+import { belongsTo } from './owners.ts';
 import {
   decodeAssignment,
   decodeCounter,
@@ -45,10 +45,10 @@ import {
   tokensPrefix,
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { SortedMap } from '../sorted-map.ts';
-import { ChangeJournal, type ChangeSource } from './change-journal.ts';
+import { ChangeJournal, type ChangeSource } from '../directory/change-journal.ts';
 import { effectsOf, type Stored } from './catalog-effects.ts';
 import type { SigningKey, StoredIssuer } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
@@ -56,12 +56,12 @@ import type { TokenLimits } from './token-shares.ts';
 import { Tokens, type TokenOwner } from './tokens.ts';
 import { firstSlotOf, Slots } from './slots.ts';
 import type { Assignment } from './slots.ts';
-import { Directory, type DirectoryReads } from '../groups/directory.ts';
-import { deriveNumber, hasHistories } from '../groups/history.ts';
+import { Directory, type DirectoryReads } from '../directory/directory.ts';
+import { deriveNumber, hasHistories } from '../directory/history.ts';
 import { decodeJumps, encodeJumps, type Jumps } from '../jumps.ts';
-import { decodeSpace, encodeSpace, spaceKey, spacesPrefix } from '../results/spaces.ts';
-import type { ResultSpace, SpaceChanges } from '../results/spaces.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { decodeSpace, encodeSpace, spaceKey, spacesPrefix } from './result-spaces.ts';
+import type { ResultSpace, SpaceChanges } from './result-spaces.ts';
+import { MapFork } from '../map-fork.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;

@@ -9,7 +9,7 @@ import { textOfWord } from '../model/keyspace.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { StateView } from '../read/reader.ts';
 import { recordKinds } from '../records/kinds.ts';
-import { readPage } from '../records/pager.ts';
+import { readPage } from '../scan/pager.ts';
 
 /** Limits of one step. The bytes count keys and records, so a step is read in a few milliseconds. */
 const stepKeysMax = 1000;

@@ -12,7 +12,7 @@ import {
 } from '../../../api/model/index.ts';
 import * as wire from '../../../protos/gen/storage.ts';
 import { CorruptionError } from '../../errors.ts';
-import { decodeMessage, encodeMessage } from '../groups/group-records.ts';
+import { decodeMessage, encodeMessage } from '../directory/group-records.ts';
 import { keyRingsPrefix, wordAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 

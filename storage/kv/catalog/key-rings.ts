@@ -10,7 +10,7 @@ import type {
 } from '../model/catalog-command.ts';
 import { keyRingsPrefix, textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import { effectsOf } from './catalog-effects.ts';
 import { changeIssuer, issuerLimits } from './issuers.ts';
 import {

@@ -9,7 +9,7 @@
  */
 import { asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { importJumpsMax, offsetAt, type Jumps, type Step } from '../jumps.ts';
-import { ResultSpaces, type SpaceChanges } from '../results/spaces.ts';
+import { ResultSpaces, type SpaceChanges } from './result-spaces.ts';
 import { SortedMap } from '../sorted-map.ts';
 
 /** `since` is the log index of the replacement, or of the arrival from another group. */

@@ -15,7 +15,7 @@ import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, Writes } from '../effects.ts';
-import type { Directory } from '../groups/directory.ts';
+import type { Directory } from '../directory/directory.ts';
 import type { CatalogCommand } from '../model/catalog-command.ts';
 import {
   idOfTokenKey,
@@ -25,7 +25,7 @@ import {
   type KeyText,
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import { pageAfter, partitionPoint } from '../search.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { effectsOf, type Stored } from './catalog-effects.ts';
@@ -37,10 +37,10 @@ import {
   type Token,
 } from './catalog-record.ts';
 import { TokenShares, type TokenLimits } from './token-shares.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { MapFork } from '../map-fork.ts';
 import { SortedMap } from '../sorted-map.ts';
 import { SetMap } from '../../../base/set-map.ts';
-import type { ChangeJournal } from './change-journal.ts';
+import type { ChangeJournal } from '../directory/change-journal.ts';
 
 /** Expired tokens that one creation removes. */
 const expiredPerCreationMax = 16;

@@ -15,7 +15,7 @@ import {
   changeWindowKey,
   legacyChangeKeys,
 } from '../model/keyspace.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { LoggedValues } from './logged-values.ts';
 
 /** A run of consecutive commits that changed user keys. */

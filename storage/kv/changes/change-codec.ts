@@ -23,7 +23,7 @@ import {
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 
 /** The writes of one applied entry. */
 export type LoggedCommit = {

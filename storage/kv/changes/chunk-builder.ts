@@ -8,7 +8,7 @@ import { enlarged } from '../memtable/encoded-writes.ts';
 import type { LoggedCommit, OnChange } from './change-codec.ts';
 import { walkCommits, writeCommit } from './change-codec.ts';
 import { sumOf, type LoggedValues } from './logged-values.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
 const firstCapacity = 1024;

@@ -3,7 +3,7 @@
  * ordered by start, in which each node has the highest end of its subtree.
  */
 import type { KeyText } from '../model/keyspace.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 
 type Node<Item> = Span & {
   readonly item: Item;

@@ -11,7 +11,7 @@ import { KeyMap } from '../key-map.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix, wordAt } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { SetMap } from '../../../base/set-map.ts';
 
 export interface KeyWatch {

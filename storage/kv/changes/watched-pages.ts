@@ -13,7 +13,7 @@ import type { StoredIndex } from '../indexes/index-record.ts';
 import { currentPointersOf, pointerKeyOfName } from '../indexes/pointers.ts';
 import { isUserDataKey, userDataPrefix, type KeyText } from '../model/keyspace.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
-import type { ListedEntry, Span } from '../read/range-scan.ts';
+import type { ListedEntry, Span } from '../scan/range-scan.ts';
 import { spanOf, type KeyRange } from '../read/reader.ts';
 import { SpanTree } from './span-tree.ts';
 

@@ -5,7 +5,7 @@ import type { StoredIndex } from '../indexes/index-record.ts';
 import type { Command } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { QueueChanges } from '../queue/queue-changes.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { WatchedKeys } from './watched-keys.ts';
 import { WatchedPages } from './watched-pages.ts';
 import { WatchedRanges } from './watched-ranges.ts';

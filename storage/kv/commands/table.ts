@@ -4,7 +4,7 @@ import type { Features } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { featuresToLoad } from '../load/load-version.ts';
-import { bytesOfCheck, isCountCheck } from '../range-checks/checked-range.ts';
+import { bytesOfCheck, isCountCheck } from '../model/checked-range.ts';
 import { featuresOfSchedule } from '../schedule/deno-forms.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
 import { repeatsOrExpires } from '../separate-commits.ts';
@@ -16,7 +16,7 @@ import type { Behavior, CommandKind, Cost, Costed, Definitions } from './definit
 import { importRecordCommands } from './import-records.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
-import { commitStoresMore, deletesWhatItExpires, mutationOf } from './mutations.ts';
+import { commitStoresMore, deletesWhatItExpires, mutationOf } from '../mutations/mutations.ts';
 import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';

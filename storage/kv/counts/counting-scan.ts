@@ -4,7 +4,7 @@
  */
 import type { KeyText } from '../model/keyspace.ts';
 import { tombstoneAt } from '../ranges/tombstone.ts';
-import type { RangeScan } from '../read/range-scan.ts';
+import type { RangeScan } from '../scan/range-scan.ts';
 import { findExpired, type CountedView } from './dead-keys.ts';
 
 /** Entries and KiB that a count reads before the expiry index, which may begin with many deletion markers. */

@@ -6,7 +6,7 @@ import { decodeParts, partsKey, pointerKey, pointerKeysOf, targetOf } from '../i
 import { expiryPrefix, type KeyText } from '../model/keyspace.ts';
 import { hasLargeValue } from '../model/record.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
-import type { ListedEntry, RangeScan, ScanLimit, Span } from '../read/range-scan.ts';
+import type { ListedEntry, RangeScan, ScanLimit, Span } from '../scan/range-scan.ts';
 
 export type CountedView = {
   readonly records: ViewRecords;

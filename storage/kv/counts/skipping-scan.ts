@@ -2,7 +2,7 @@
 import { lowerBound } from '../../../base/lower-bound.ts';
 import { nameOfPointer, type ScannedSpan } from '../indexes/index-reads.ts';
 import { userDataPrefixBytes, type KeyText } from '../model/keyspace.ts';
-import type { ListedEntry, RangeScan, ScanLimit } from '../read/range-scan.ts';
+import type { ListedEntry, RangeScan, ScanLimit } from '../scan/range-scan.ts';
 import { findDeadKeys, type CountedView } from './dead-keys.ts';
 import type { Part, SpanCounts } from './span-counts.ts';
 

@@ -3,7 +3,7 @@
  * apply keeps the numbers current. Nothing here is replicated or stored, so any span may be forgotten at any time.
  */
 import type { KeyText } from '../model/keyspace.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
 /** Approximate memory of a span or a change, besides its keys. */

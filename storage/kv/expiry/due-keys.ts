@@ -4,7 +4,7 @@
  */
 import type { WallMs } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import type { RangeScan } from '../read/range-scan.ts';
+import type { RangeScan } from '../scan/range-scan.ts';
 import { slotOfExpiryKey, deadlineOfExpiryKey, groupOfExpiryKey } from './expiry-key.ts';
 
 /** A command ends at the next commit boundary once it has this many keys or key bytes. */

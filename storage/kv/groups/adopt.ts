@@ -9,7 +9,7 @@ import { idOfSessionKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
 import { kindOf } from '../records/kinds.ts';
-import { belongsTo } from '../records/owners.ts';
+import { belongsTo } from '../catalog/owners.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { isMoved, type MovedKind } from './database-records.ts';
 import { countResults } from '../results/shares.ts';

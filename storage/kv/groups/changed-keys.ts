@@ -4,7 +4,7 @@ import { isBlobRecordKey, isChunkKey } from '../blobs/blob-record.ts';
 import type { FindRecord, Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { ScanLimit } from '../read/range-scan.ts';
+import type { ScanLimit } from '../scan/range-scan.ts';
 import { blobKeyOfChunk, type DatabaseRecords } from './database-records.ts';
 
 /** The memory that the keys may take. Beyond it, the sender ends. */

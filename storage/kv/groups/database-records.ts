@@ -18,8 +18,8 @@ import { sessionKey, type KeyText } from '../model/keyspace.ts';
 import { inRawForm, type RecordText } from '../model/record.ts';
 import type { ReadView } from '../read/reader.ts';
 import { kindOf, recordKinds, type KindWith, type RecordKind } from '../records/kinds.ts';
-import { belongsTo, prefixIn } from '../records/owners.ts';
-import { readPage, type PageRequest, type RecordPage } from '../records/pager.ts';
+import { belongsTo, prefixIn } from '../catalog/owners.ts';
+import { readPage, type PageRequest, type RecordPage } from '../scan/pager.ts';
 import { sizeOfRecord } from '../usage/record-size.ts';
 
 /** Up to this many sessions of a database are read one by one, which spares a scan of all other databases' sessions. */

@@ -2,7 +2,7 @@
 import * as wire from '../../../protos/gen/groups.ts';
 import type { Engine, EngineWrite } from '../../engine/engine.ts';
 import { metaIdentityKey, metaIdsKey } from '../model/keyspace.ts';
-import { decodeMessage, encodeMessage } from './group-records.ts';
+import { decodeMessage, encodeMessage } from '../directory/group-records.ts';
 
 /** More ids than the lost part of the log has. */
 const lostIdsMax = 2 ** 28;

@@ -1,8 +1,8 @@
 /** Stops a group that has learned that it is out of date (Z-13, Z-14). A reconnection, a restore or a recovery ends that. */
 import type * as wire from '../../../protos/gen/groups.ts';
 import type { Effects } from '../effects.ts';
-import type { Directory, DirectoryReads } from './directory.ts';
-import { generationOf, hasWritten, isNewerGroup } from './history.ts';
+import type { Directory, DirectoryReads } from '../directory/directory.ts';
+import { generationOf, hasWritten, isNewerGroup } from '../directory/history.ts';
 import { ended } from './move-steps.ts';
 
 /** Returns true if another group knows of a change that this first group has lost. */

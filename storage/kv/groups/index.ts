@@ -1,7 +1,7 @@
 /** What the services of groups need of the state machine. */
 export * as groupWire from '../../../protos/gen/groups.ts';
-export { readPage } from '../records/pager.ts';
-export type { RecordPage } from '../records/pager.ts';
+export { readPage } from '../scan/pager.ts';
+export type { RecordPage } from '../scan/pager.ts';
 export type { ChangedKeys } from './changed-keys.ts';
 export { isAliasKey } from '../blobs/blob-record.ts';
 export {
@@ -12,7 +12,7 @@ export {
   measurePage,
 } from './database-records.ts';
 export { takesDatabases } from './directory-changes.ts';
-export type { DirectoryReads } from './directory.ts';
+export type { DirectoryReads } from '../directory/directory.ts';
 export { groupNumbersMax } from './group-ids.ts';
 export {
   decodeMessage,
@@ -23,7 +23,7 @@ export {
   locationRecordOf,
   locationsIn,
   toStoredRecords,
-} from './group-records.ts';
+} from '../directory/group-records.ts';
 export { awaitsRestore, claimBeforeSwap, forcedEpochs } from './lost-database.ts';
 export { provesStale } from './fence.ts';
 export {
@@ -34,11 +34,11 @@ export {
   hasWritten,
   isNewerGroup,
   ownedEpochOf,
-} from './history.ts';
+} from '../directory/history.ts';
 export { decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
 export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../model/keyspace.ts';
-export { acquiredIn, isCompleteCopy, isServed, neverHeld } from './ownership.ts';
-export type { Ownership } from './ownership.ts';
+export { acquiredIn, isCompleteCopy, isServed, neverHeld } from '../directory/ownership.ts';
+export type { Ownership } from '../directory/ownership.ts';
 export { placeBlobs } from './place-blobs.ts';
 export { keyInSlot, recordsInSlot } from './slot-change.ts';
 export type { SlotChange } from './slot-change.ts';

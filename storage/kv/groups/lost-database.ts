@@ -1,7 +1,7 @@
 /** A database of which no group has a copy stays unavailable until a replacement gives it data (Z-20). */
 import * as wire from '../../../protos/gen/groups.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
-import { isServed } from './ownership.ts';
+import { isServed } from '../directory/ownership.ts';
 
 /** A group claims a database by itself only in the forced epoch, so the epoch after that makes a group of any release wait. */
 export function forcedEpochs(forcedEpoch: number, waits: boolean): Partial<wire.Residence> {

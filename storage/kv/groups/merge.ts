@@ -26,8 +26,8 @@ import {
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
-import { decodeMessage, fromStoredRecords } from './group-records.ts';
-import { isNewerGroup, ownedEpochOf } from './history.ts';
+import { decodeMessage, fromStoredRecords } from '../directory/group-records.ts';
+import { isNewerGroup, ownedEpochOf } from '../directory/history.ts';
 import { ended } from './move-steps.ts';
 import { discardPartialLoads } from './placed-load.ts';
 

@@ -21,8 +21,8 @@ import type { ApplyPosition } from '../session/sessions.ts';
 import { adopt } from './adopt.ts';
 import { catchUpGroup, floorAt, hasJumps } from '../apply-jumps.ts';
 import { leadMsAt, lostEntriesMax } from '../jumps.ts';
-import { digestWrites, encodeMessage, fromStoredRecords } from './group-records.ts';
-import { hasHistories } from './history.ts';
+import { digestWrites, encodeMessage, fromStoredRecords } from '../directory/group-records.ts';
+import { hasHistories } from '../directory/history.ts';
 import {
   acquiredIn,
   isCompleteCopy,
@@ -30,13 +30,13 @@ import {
   neverHeld,
   type Ownership,
   type OwnershipState,
-} from './ownership.ts';
+} from '../directory/ownership.ts';
 import { isFrozenSlot } from './owned-commands.ts';
 import { placeBlobs } from './place-blobs.ts';
 import { inheritResults } from '../results/inherited.ts';
 import { resultsPrefix } from '../results/result-record.ts';
 import { recordsInSpace } from '../results/space-change.ts';
-import type { ResultSpace } from '../results/spaces.ts';
+import type { ResultSpace } from '../catalog/result-spaces.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
 export function ended(outcome: CatalogOutcome, unreported = noWrites): Effects {

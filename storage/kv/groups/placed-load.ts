@@ -13,7 +13,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { heldFromCreation, neverHeld } from './ownership.ts';
+import { heldFromCreation, neverHeld } from '../directory/ownership.ts';
 
 /** No group has this number. So a group that is set back to before the load does not serve an empty database. */
 const noHome = 0xff_ff_ff_ff;

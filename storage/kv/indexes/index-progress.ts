@@ -8,7 +8,7 @@ import { ProgressMeter } from '../../../base/progress-meter.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { textOfBytes, type KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { StoredIndex } from './index-record.ts';
 
 /** Tables lack the latest writes, so only the end of the work shows that none is left. */

@@ -13,7 +13,7 @@ import type { RecordText, StoredEntry } from '../model/record.ts';
 import { decodeRecord, isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
-import type { ListedEntry, RangeScan, ScanLimit, Span } from '../read/range-scan.ts';
+import type { ListedEntry, RangeScan, ScanLimit, Span } from '../scan/range-scan.ts';
 import type { StoredIndex } from './index-record.ts';
 import type { IndexSet } from './index-set.ts';
 import { pointerKeyOfName, targetOf } from './pointers.ts';

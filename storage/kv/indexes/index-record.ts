@@ -28,7 +28,7 @@ import {
   userDataPrefix,
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 
 type IndexRecord = IndexStatus & {
   readonly slot: Slot;

@@ -6,7 +6,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { isExpired, recordVersionstamp } from '../model/record.ts';
 import { contains, isHidden } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { StoredIndex } from './index-record.ts';
 import { isMaintained } from './index-record.ts';

@@ -21,7 +21,7 @@ import {
   type KeyText,
 } from '../model/keyspace.ts';
 import { contains, intersection } from '../ranges/tombstone.ts';
-import { forEachRecord, readCount } from '../read/engine-scan.ts';
+import { forEachRecord, readCount } from '../scan/engine-scan.ts';
 import type { StoredIndex } from './index-record.ts';
 import { decodeIndex, encodeIndex, indexKey, isMaintained, withSpans } from './index-record.ts';
 import { IndexSet } from './index-set.ts';
@@ -29,7 +29,7 @@ import type { DraftSource, Violation } from './pointer-draft.ts';
 import { PointerDraft } from './pointer-draft.ts';
 import type { RecordText } from '../model/record.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { MapFork } from '../map-fork.ts';
 import { SetMap } from '../../../base/set-map.ts';
 
 /** A database gets no new index while this many of its dropped ones have pointers. Part of the log format (N-6). */

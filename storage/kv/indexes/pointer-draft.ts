@@ -22,7 +22,7 @@ import {
 } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { contains, isHidden } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { StoredIndex } from './index-record.ts';
 import { isMaintained } from './index-record.ts';
 import type { IndexSet } from './index-set.ts';

@@ -10,7 +10,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { bytesOfText, textOfBytes, textOfWord, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { ListedEntry, Span } from '../read/range-scan.ts';
+import type { ListedEntry, Span } from '../scan/range-scan.ts';
 import { isLive, nameOfPointer, requireReady, type ViewRecords } from './index-reads.ts';
 import type { StoredIndex } from './index-record.ts';
 import type { IndexSet } from './index-set.ts';

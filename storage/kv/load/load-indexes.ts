@@ -10,7 +10,7 @@ import { decodeIndex, encodeIndex, indexKey, type StoredIndex } from '../indexes
 import { IndexSet } from '../indexes/index-set.ts';
 import { PointerDraft } from '../indexes/pointer-draft.ts';
 import { firstSlot, indexesPrefix, userDataPrefix } from '../model/keyspace.ts';
-import type { ListedEntry } from '../read/range-scan.ts';
+import type { ListedEntry } from '../scan/range-scan.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
 
 const nothing = (): undefined => undefined;

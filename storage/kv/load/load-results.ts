@@ -7,7 +7,7 @@ import { joinWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { metaIdempotencyKey, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import type { ListedEntry } from '../read/range-scan.ts';
+import type { ListedEntry } from '../scan/range-scan.ts';
 import { asRefusal, decodeResult, encodeResult, resultsPrefix } from '../results/result-record.ts';
 import { countResults } from '../results/shares.ts';
 import { keyInSpace, resultInSpace } from '../results/space-change.ts';

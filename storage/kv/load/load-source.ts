@@ -17,10 +17,10 @@ import {
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
-import type { ListedEntry, RangeScan } from '../read/range-scan.ts';
+import type { ListedEntry, RangeScan } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
-import { withoutPause } from '../schedule/schedule-record.ts';
+import { withoutPause } from '../queue/schedule-record.ts';
 import { inheritResults } from '../results/inherited.ts';
 import { resultSpaceOf } from '../results/old-replacements.ts';
 import { resultsPrefix } from '../results/result-record.ts';

@@ -15,7 +15,7 @@ import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts'
 import { decodeQueuedMessage, type QueuedMessage } from '../queue/queued-message.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import { isPlainResult } from '../results/result-record.ts';
-import { decodeSchedule, isScheduleKey, withoutPause } from '../schedule/schedule-record.ts';
+import { decodeSchedule, isScheduleKey, withoutPause } from '../queue/schedule-record.ts';
 import { featuresOfSchedule } from '../schedule/deno-forms.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 

@@ -7,7 +7,7 @@ import { expiryEnd, expiryPrefix, metaAppliedKey, metaExpiringKey } from '../mod
 import type { KeyText } from '../model/keyspace.ts';
 import { decodeRecord, encodeRecord, inRawForm, recordVersionstamp } from '../model/record.ts';
 import type { RecordText } from '../model/record.ts';
-import { readCount } from '../read/engine-scan.ts';
+import { readCount } from '../scan/engine-scan.ts';
 
 /** At most 32 MiB of values. */
 const batchKeysMax = 500;

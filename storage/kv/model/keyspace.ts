@@ -123,7 +123,7 @@ export const tokensPrefix = prefixOf('token');
 /** Followed by the database number; see catalog/key-ring.ts. */
 export const keyRingsPrefix = prefixOf('keyRing');
 
-/** See groups/directory.ts. The three prefixes are followed by the number of a group or database. */
+/** See directory/directory.ts. The three prefixes are followed by the number of a group or database. */
 export const metaIdentityKey = prefixOf('identity');
 export const groupsPrefix = prefixOf('group');
 export const locationsPrefix = prefixOf('location');

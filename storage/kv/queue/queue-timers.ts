@@ -23,7 +23,7 @@ import {
 import { findTimerTarget } from './queue-keys.ts';
 import { decodeReservation, diedAtOf } from './queue-records.ts';
 import type { StateView } from '../read/reader.ts';
-import { decodeSchedule, isScheduleKey } from '../schedule/schedule-record.ts';
+import { decodeSchedule, isScheduleKey } from './schedule-record.ts';
 
 /** Retention of dead letters. Changing it changes the log format (N-6). */
 const deadLetterMs = 14 * 86_400_000;

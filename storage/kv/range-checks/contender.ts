@@ -4,7 +4,7 @@ import type { LogIndex } from '../../../base/brand.ts';
 import type { Executor } from '../executor.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { intersection } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { writesOfCommit, type PossibleWrite } from './possible-writes.ts';
 import type { ScannedSpan } from '../indexes/index-reads.ts';
 import { mayStoreIn, scannedSpanOf } from './scanned-span.ts';

@@ -4,7 +4,7 @@ import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../../base/br
 import { KvorumError } from '../../../base/errors.ts';
 import { decodeCommand } from '../command-codec.ts';
 import type { EarlierState } from '../commands/definition.ts';
-import { mutationOf } from '../commands/mutations.ts';
+import { mutationOf } from '../mutations/mutations.ts';
 import { definitionOf } from '../commands/table.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import { covers, leadOf, partsOf, pointerKey } from '../indexes/pointers.ts';
@@ -18,7 +18,7 @@ import {
   type KeyText,
 } from '../model/keyspace.ts';
 import { intersection } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { everything } from '../touches/touches.ts';
 
 /** A write to some of the storage keys in a span. */

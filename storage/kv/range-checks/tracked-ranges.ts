@@ -10,7 +10,7 @@ import { currentPointersOf } from '../indexes/pointers.ts';
 import type { AtomicCommand, CheckedRange, Command } from '../model/command.ts';
 import { isUserDataKey, slotAt, touchedPrefix, type KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { Contender } from './contender.ts';
 import { possibleWritesOf, type PossibleWrites } from './possible-writes.ts';
 import { TrackedRange } from './tracked-range.ts';

@@ -9,7 +9,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { tombstonesPrefix, userDataKey } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { recordVersionstamp } from '../model/record.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
 export type Tombstone = Span & {

@@ -1,6 +1,6 @@
 /** Wraps a scan so that each batch it returns is also offered to the list cache. */
 import { userDataPrefixBytes } from '../model/keyspace.ts';
-import type { ListedEntry, RangeScan, Span } from './range-scan.ts';
+import type { ListedEntry, RangeScan, Span } from '../scan/range-scan.ts';
 
 /** `entries` are the view's complete contents of `span`, ascending. */
 export type CacheWriter = (span: Span, entries: readonly ListedEntry[]) => void;

@@ -9,7 +9,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { userDataPrefixBytes } from '../model/keyspace.ts';
 import type { ListEncoding } from './list-page.ts';
 import { ListPage } from './list-page.ts';
-import type { ListedEntry, Span } from './range-scan.ts';
+import type { ListedEntry, Span } from '../scan/range-scan.ts';
 import { partitionPoint } from '../search.ts';
 
 /** The first entries of a range. If there are fewer than requested, the range has no more. */

@@ -4,7 +4,7 @@
  */
 import type { KeyText } from '../model/keyspace.ts';
 import { recordExpiresAt } from '../model/record.ts';
-import type { ListedEntry, Span } from './range-scan.ts';
+import type { ListedEntry, Span } from '../scan/range-scan.ts';
 
 /** A protocol's encoding of one list entry, independent of its neighbors. */
 export type ListEncoding = {

@@ -47,7 +47,7 @@ import { isExpired, recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden, visibleParts } from '../ranges/tombstone.ts';
 import { partitionPoint } from '../search.ts';
-import type { RangeScan, ListedEntry, ScanLimit, Span } from './range-scan.ts';
+import type { RangeScan, ListedEntry, ScanLimit, Span } from '../scan/range-scan.ts';
 import type { ShadowedRuns } from './shadowed-runs.ts';
 
 type Detail = {

@@ -19,7 +19,7 @@ type Columns = {
   readonly scope: 'node' | 'group' | 'cluster';
   /**
    * How a record names its database:
-   * - `slot`, `space`, `number`: in the 4 bytes after the prefix (catalog/slots.ts, results/spaces.ts).
+   * - `slot`, `space`, `number`: in the 4 bytes after the prefix (catalog/slots.ts, catalog/result-spaces.ts).
    * - `content`: elsewhere in the key, or in a value (owners.ts).
    */
   readonly owner: 'slot' | 'space' | 'number' | 'content' | 'none';

@@ -5,7 +5,7 @@
 import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { Refusal } from '../../../api/model/index.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
-import { commitStoresMore } from '../commands/mutations.ts';
+import { commitStoresMore } from '../mutations/mutations.ts';
 import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';

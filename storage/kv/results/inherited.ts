@@ -6,8 +6,8 @@ import type { FindRecord } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { ReadView } from '../read/reader.ts';
-import { readPage, type PageRequest, type RecordPage } from '../records/pager.ts';
-import { decodeResponse } from '../session/session-record.ts';
+import { readPage, type PageRequest, type RecordPage } from '../scan/pager.ts';
+import { decodeResponse } from '../model/session-record.ts';
 import {
   asRefusal,
   decodeResult,
@@ -16,7 +16,7 @@ import {
   resultsPrefix,
 } from './result-record.ts';
 import { keyInSpace } from './space-change.ts';
-import type { ResultSpace } from './spaces.ts';
+import type { ResultSpace } from '../catalog/result-spaces.ts';
 
 export async function readEarlierResults(
   view: ReadView,

@@ -3,8 +3,8 @@ import { firstSlotOf } from '../catalog/slots.ts';
 import type { DatabaseNumber } from '../../../base/brand.ts';
 import { featureVersions } from '../../../api/model/index.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
-import { acquiredIn } from '../groups/ownership.ts';
-import { plainSpace, type ResultSpace, type SpaceChanges } from './spaces.ts';
+import { acquiredIn } from '../directory/ownership.ts';
+import { plainSpace, type ResultSpace, type SpaceChanges } from '../catalog/result-spaces.ts';
 
 type Reads = Pick<CatalogReads, 'slots' | 'directory'>;
 

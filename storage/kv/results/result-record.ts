@@ -19,7 +19,7 @@ import {
 } from '../model/keyspace.ts';
 import { decodeRecord, encodeRecord, recordVersionstamp } from '../model/record.ts';
 import type { RecordText } from '../model/record.ts';
-import { decodeResponse, encodeResponse, type ResponseText } from '../session/session-record.ts';
+import { decodeResponse, encodeResponse, type ResponseText } from '../model/session-record.ts';
 
 export type StoredResult = {
   /** The number that the request named, which its digest covers. */

@@ -2,7 +2,7 @@
 import type { Writes } from '../effects.ts';
 import { idempotencyPrefix, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { decodeResponse, encodeResponse } from '../session/session-record.ts';
+import { decodeResponse, encodeResponse } from '../model/session-record.ts';
 import { decodeResult, encodeResult, isCommittedBefore, resultsPrefix } from './result-record.ts';
 
 export type SpaceChange = {

@@ -5,7 +5,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import type { EnqueueTicksCommand } from '../model/schedule.ts';
 import { decodeTimerKey, wireOfTimerKey } from '../queue/queue-timers.ts';
 import { parseTiming } from './cron.ts';
-import { decodeSchedule, slotOfSchedule } from './schedule-record.ts';
+import { decodeSchedule, slotOfSchedule } from '../queue/schedule-record.ts';
 import type { TickFrom } from './time-zone.ts';
 
 /** A tick that is later than this is enqueued only if no newer tick is due. */

@@ -11,7 +11,7 @@ import { countEnqueued } from '../queue/queue-changes.ts';
 import { QueueCommit } from '../queue/queue-commit.ts';
 import { decodeTimerKey, timerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import type { StoredSchedule } from './schedule-record.ts';
+import type { StoredSchedule } from '../queue/schedule-record.ts';
 import {
   decodeSchedule,
   decodeScheduleCount,
@@ -21,7 +21,7 @@ import {
   scheduleKey,
   schedulesMax,
   slotOfSchedule,
-} from './schedule-record.ts';
+} from '../queue/schedule-record.ts';
 
 export function setSchedule(
   command: Extract<ScheduleCommand, { kind: 'setSchedule' }>,

@@ -16,9 +16,9 @@ import {
   resultsPrefix,
 } from '../results/result-record.ts';
 import { countResults } from '../results/shares.ts';
-import type { ResultSpace } from '../results/spaces.ts';
+import type { ResultSpace } from '../catalog/result-spaces.ts';
 import { digestRequest, isSame } from './request-digest.ts';
-import { decodeResponse, encodeResponse } from './session-record.ts';
+import { decodeResponse, encodeResponse } from '../model/session-record.ts';
 import type { ApplyPosition } from './sessions.ts';
 
 type State = {

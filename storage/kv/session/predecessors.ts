@@ -13,7 +13,7 @@ import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { decodeResult } from '../results/result-record.ts';
 import { idempotencyKey } from './idempotency.ts';
-import { decodeResponse } from './session-record.ts';
+import { decodeResponse } from '../model/session-record.ts';
 import type { Sessions } from './sessions.ts';
 
 type State = {

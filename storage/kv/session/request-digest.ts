@@ -2,15 +2,15 @@
  * A 64-bit digest of a request. A session stores it with the result, to detect a sequence number that is reused for a
  * different request (X-2). It excludes the origin, `ackedUpTo`, verdicts and predecessors, which may differ between retries.
  */
-import { addExpiry } from '../commands/mutation-fields.ts';
-import { mutationOf } from '../commands/mutations.ts';
+import { addExpiry } from '../mutations/mutation-fields.ts';
+import { mutationOf } from '../mutations/mutations.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { encodingNumber, type Enqueue } from '../../../api/model/index.ts';
 import type { DigestLanes } from '../digest.ts';
 import { Digest } from '../digest.ts';
 import type { ValueChecksums } from '../memtable/value-checksums.ts';
 import { isLarge } from '../model/record.ts';
-import { isCountCheck } from '../range-checks/checked-range.ts';
+import { isCountCheck } from '../model/checked-range.ts';
 
 /** Digests are stored, so these numbers must never change. */
 const enqueueNumber = 30;

@@ -4,7 +4,7 @@
  */
 import type { DatabaseNumber, LogIndex, WallMs } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { MapFork } from '../map-fork.ts';
 
 /** `database` defaults to 0. */
 export type Use = {

@@ -16,18 +16,18 @@ import { noWrites } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idOfSessionKey, sessionKey, sessionsPrefix } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { ValueChecksums } from '../memtable/value-checksums.ts';
 import { digestRequest, isSame } from './request-digest.ts';
 import { SessionIndex, type Use } from './session-index.ts';
-import type { ResponseText, Session } from './session-record.ts';
+import type { ResponseText, Session } from '../model/session-record.ts';
 import {
   responseSeq,
   decodeResponse,
   decodeSession,
   encodeResponse,
   encodeSession,
-} from './session-record.ts';
+} from '../model/session-record.ts';
 import { isCommittedBefore } from '../results/result-record.ts';
 
 /** Responses kept per session, and so how far a request may be ahead of `ackedUpTo`. */

@@ -4,12 +4,12 @@ import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog
 import { firstSlotOf, type Slots } from '../catalog/slots.ts';
 import { slotKey } from '../model/keyspace.ts';
 import { recordExpiresAt } from '../model/record.ts';
-import { spanOfPrefix, type Span } from '../read/range-scan.ts';
+import { spanOfPrefix, type Span } from '../scan/range-scan.ts';
 import { kindOf, prefixOf, recordKinds, type ByKind, type RecordKind } from '../records/kinds.ts';
-import { belongsTo, prefixIn } from '../records/owners.ts';
+import { belongsTo, prefixIn } from '../catalog/owners.ts';
 import { decodeAccount, encodeAccount, newAccount, unmeasuredSize } from '../usage/account.ts';
 import type { SnapshotRecord } from './snapshot-format.ts';
-import { encodeSpace, firstNewSpace, plainSpace, spaceKey } from '../results/spaces.ts';
+import { encodeSpace, firstNewSpace, plainSpace, spaceKey } from '../catalog/result-spaces.ts';
 
 type Batch = readonly SnapshotRecord[];
 type Keep = (record: SnapshotRecord) => boolean;

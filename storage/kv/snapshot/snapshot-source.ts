@@ -22,7 +22,7 @@ import {
   sealChunk,
 } from './snapshot-format.ts';
 import type { SnapshotHeader, SnapshotRecord, SnapshotTotals } from './snapshot-format.ts';
-import type { RangeScan } from '../read/range-scan.ts';
+import type { RangeScan } from '../scan/range-scan.ts';
 
 /** A chunk exceeds this by less than its last record. */
 const chunkBytesDefault = 512 * 1024;

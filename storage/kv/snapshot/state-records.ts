@@ -5,7 +5,7 @@ import type { Slots } from '../catalog/slots.ts';
 import type { CheckpointMark } from '../memtable/checkpoint-mark.ts';
 import { changeLogPrefix, isReplicatedKey } from '../model/keyspace.ts';
 import { inRawForm } from '../model/record.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { StateView } from '../read/reader.ts';
 import {
   databaseRecords,

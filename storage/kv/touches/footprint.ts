@@ -2,7 +2,7 @@
 import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, touchedPrefix } from '../model/keyspace.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { KeyRange } from '../read/reader.ts';
 
 export class Footprint {

@@ -5,7 +5,7 @@
 import type { DatabaseNumber } from '../../../base/brand.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { keysEnd, touchedPrefix } from '../model/keyspace.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 
 /** Storage keys and ranges of them, with the database's number in place of its slot, as in a footprint. */
 export type Touches = {

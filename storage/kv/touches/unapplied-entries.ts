@@ -10,7 +10,7 @@ import { asLogIndex } from '../../../base/brand.ts';
 import type { Entry } from '../../../raft/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { Touches } from './touches.ts';
 import type { Footprint } from './footprint.ts';
 

@@ -18,7 +18,7 @@ import { KeyMap } from '../key-map.ts';
 import type { Command } from '../model/command.ts';
 import { isUserDataKey, localPrefix, slotAt, textOfWord, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import { kindOf } from '../records/kinds.ts';
 import { decodeKnownSize, encodeKnownSize, estimateOf } from './known-size.ts';
 import type { Estimate, KnownSize } from './known-size.ts';

@@ -23,7 +23,7 @@ import { recordTextAt, writeEndAt } from '../memtable/encoded-writes.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idempotencyPrefix, textOfWord, usagePrefix, wordAt } from '../model/keyspace.ts';
 import type { RecordSizeCommand } from '../model/usage-command.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { Account, Counts, TrackedSize } from './account.ts';
 import {
   decodeAccount,
@@ -35,7 +35,7 @@ import {
 } from './account.ts';
 import type { CutRecord } from './record-size.ts';
 import { cutRecordAt, sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { MapFork } from '../map-fork.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;

@@ -12,7 +12,7 @@ import { idempotencyPrefix, isUserDataKey, textOfWord, userDataPrefix } from '..
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden } from '../ranges/tombstone.ts';
-import { spanOfPrefix, type ListedEntry, type Span } from '../read/range-scan.ts';
+import { spanOfPrefix, type ListedEntry, type Span } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import { recordKinds, type ByKind } from '../records/kinds.ts';
 import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';

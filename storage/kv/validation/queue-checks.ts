@@ -29,7 +29,7 @@ import {
   isScheduleKey,
   scheduleCountKey,
   scheduleKey,
-} from '../schedule/schedule-record.ts';
+} from '../queue/schedule-record.ts';
 import { isKey, keyBytesMax, numberMax, valueBytesMax, wordMax } from './bounds.ts';
 
 const orderingKeyBytesMax = 128;

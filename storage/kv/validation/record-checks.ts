@@ -13,7 +13,7 @@ import { isUuid } from '../catalog/catalog-codec.ts';
 import { decodeCounter, decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
 import { decodeKeyRing } from '../catalog/key-ring.ts';
 import { isMoved, type MovedKind } from '../groups/database-records.ts';
-import { decodeMessage } from '../groups/group-records.ts';
+import { decodeMessage } from '../directory/group-records.ts';
 import { isImportRecord } from '../import-records.ts';
 import { decodeIndex } from '../indexes/index-record.ts';
 import {
@@ -30,7 +30,7 @@ import { decodeRecord, type RecordText } from '../model/record.ts';
 import { decodeTombstone } from '../ranges/tombstone.ts';
 import { kindOf, type KindWith } from '../records/kinds.ts';
 import { decodeResult } from '../results/result-record.ts';
-import { decodeResponse, decodeSession } from '../session/session-record.ts';
+import { decodeResponse, decodeSession } from '../model/session-record.ts';
 import { hasSafeNumbers, isKey, isName, numberMax, valueBytesMax, wordMax } from './bounds.ts';
 import { isQueueRecord } from './queue-checks.ts';
 

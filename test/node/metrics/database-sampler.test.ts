@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { DatabaseSampler } from '../../../node/metrics/index.ts';
-import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
+import { ChangeJournal } from '../../../storage/kv/directory/change-journal.ts';
 import { noQuota } from '../../../storage/kv/usage/account.ts';
 
 test('a scrape reads only the databases that it names, that have changed or that are in use', () => {

@@ -11,7 +11,7 @@ import type {
 } from '../../../storage/index.ts';
 import { formatVersionstamp, type Value } from '../../../api/model/index.ts';
 import { textOfBytes } from '../../../storage/kv/model/keyspace.ts';
-import { Directory } from '../../../storage/kv/groups/directory.ts';
+import { Directory } from '../../../storage/kv/directory/directory.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import type { Gateway, KvReads, ReadPermit, RequestTimes } from '../../../service/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';

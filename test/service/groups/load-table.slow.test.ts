@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { LoadTable } from '../../../service/groups/load-table.ts';
 import { planMoves } from '../../../service/groups/plan.ts';
-import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
+import { ChangeJournal } from '../../../storage/kv/directory/change-journal.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { seededRandom } from '../../support/seeded-random.ts';
 import { surveyOf } from './surveys.ts';

@@ -1,7 +1,7 @@
 /** The entries that one group applies while the default database leaves it and returns. */
 import * as wire from '../../../protos/gen/groups.ts';
 import type { Command } from '../../../storage/index.ts';
-import { digestWrites, toStoredRecords } from '../../../storage/kv/groups/group-records.ts';
+import { digestWrites, toStoredRecords } from '../../../storage/kv/directory/group-records.ts';
 import { term } from '../../support/storage/driven-machine.ts';
 
 function change(fields: wire.IGroupChange): Command {

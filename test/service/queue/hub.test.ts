@@ -5,7 +5,7 @@ import type { DispatchHandlers, DispatchRequest } from '../../../service/index.t
 import { NoLeaderError, OverloadedError } from '../../../api/errors.ts';
 import { QueueHub } from '../../../service/queue/hub.ts';
 import { encodeDelivery, QueueChanges } from '../../../storage/index.ts';
-import { ChangeJournal } from '../../../storage/kv/catalog/change-journal.ts';
+import { ChangeJournal } from '../../../storage/kv/directory/change-journal.ts';
 import { Miss } from '../../../storage/kv/read/cold-reads.ts';
 import { queueKey } from '../../../storage/kv/queue/queue-keys.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';

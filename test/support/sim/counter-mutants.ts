@@ -19,7 +19,7 @@ export const counterMutants: readonly SimMutant[] = [
   },
   {
     rule: 'X-8: stored results stay behind when their data is replaced',
-    file: 'storage/kv/results/spaces',
+    file: 'storage/kv/catalog/result-spaces',
     find: `[this.of(target), this.of(copy)]`,
     replace: `[this.of(copy), this.of(target)]`,
     suits: storesResults,
@@ -36,7 +36,7 @@ export const counterMutants: readonly SimMutant[] = [
   },
   {
     rule: 'counters: an increment renews the expiry',
-    file: 'storage/kv/commands/increment',
+    file: 'storage/kv/mutations/increment',
     find: `: stored.expiresAt`,
     replace: `: deadlineOf(mutation.expiry, now)`,
     seedsMax: 100,

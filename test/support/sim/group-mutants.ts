@@ -6,7 +6,7 @@ const inRecoveries = { groups: true, recoveries: true, seedsMax: 400 } as const;
 const withBackups = { groups: true, workloads: ['continuous backup'], seedsMax: 100 } as const;
 
 const trustsEveryVersion = {
-  file: 'storage/kv/groups/history',
+  file: 'storage/kv/directory/history',
   find: `version <= (history?.version ?? 0) && forkedAtMs(history, version) === Infinity`,
   replace: `true`,
 };

@@ -90,7 +90,7 @@ const mutants: readonly SimMutant[] = [
   },
   {
     rule: 'G-7: a range deletion touches no read',
-    file: 'storage/kv/commands/mutations',
+    file: 'storage/kv/mutations/mutations',
     find: `spans.push(touched)`,
     replace: `void touched`,
     seedsMax: 100,

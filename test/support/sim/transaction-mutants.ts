@@ -47,7 +47,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: "A-4: a transaction's verdict lacks the earliest expiry",
-    file: 'storage/kv/range-checks/checked-range',
+    file: 'storage/kv/model/checked-range',
     find: `recordExpiresAt(record) ?? Infinity`,
     replace: `Infinity`,
     foundAs: 'A-1',
@@ -92,7 +92,7 @@ export const transactionMutants: readonly SimMutant[] = [
   {
     ...booked,
     rule: 'A-2: a count passes with more entries',
-    file: 'storage/kv/range-checks/checked-range',
+    file: 'storage/kv/model/checked-range',
     find: `atLeast ? count : count + 1`,
     replace: `hash ? count + 1 : count`,
     foundAs: 'A-1',

@@ -13,7 +13,7 @@ import { openIdentity } from '../../../storage/identity/identity.ts';
 import { ApplyJournal } from '../../../storage/kv/memtable/apply-journal.ts';
 import { encodeDatabase, encodeToken } from '../../../storage/kv/catalog/catalog-record.ts';
 import { encodeCheckpointMark } from '../../../storage/kv/memtable/checkpoint-mark.ts';
-import { countCheckOf, rangeCheckOf } from '../../../storage/kv/range-checks/checked-range.ts';
+import { countCheckOf, rangeCheckOf } from '../../../storage/kv/model/checked-range.ts';
 import { encodeCommand, encodeCommandResult } from '../../../storage/kv/command-codec.ts';
 import { encodeKey, formatVersionstamp, versionstampAt } from '../../../api/model/index.ts';
 import {
@@ -38,7 +38,7 @@ import {
   encodeRecords,
   noTotals,
 } from '../../../storage/kv/snapshot/snapshot-format.ts';
-import { encodeResponse, encodeSession } from '../../../storage/kv/session/session-record.ts';
+import { encodeResponse, encodeSession } from '../../../storage/kv/model/session-record.ts';
 import { writeHint } from '../../../storage/wal/durable-hint.ts';
 import {
   batchFrameLength,

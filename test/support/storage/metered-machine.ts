@@ -3,7 +3,7 @@ import { expect, vi } from 'vitest';
 import { latestClusterVersion } from '../../../api/model/index.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { Scheduler } from '../../../base/scheduler.ts';
-import { UsageMeter } from '../../../storage/kv/usage/usage-meter.ts';
+import { UsageMeter } from '../../../storage/kv/usage-meter.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { DrivenMachine, term } from './driven-machine.ts';
 

@@ -4,7 +4,7 @@ import type { ListEncoding } from '../../../storage/kv/read/list-page.ts';
 import { encodeRecord } from '../../../storage/kv/model/record.ts';
 import { userDataPrefix } from '../../../storage/kv/model/keyspace.ts';
 import { bytesValue } from './kv-fixture.ts';
-import type { ListedEntry, Span } from '../../../storage/kv/read/range-scan.ts';
+import type { ListedEntry, Span } from '../../../storage/kv/scan/range-scan.ts';
 
 /** Encodes an entry as its key and a semicolon. */
 export const keysEncoding: ListEncoding = {

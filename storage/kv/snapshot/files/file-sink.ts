@@ -19,7 +19,7 @@ import { CheckedEngine } from '../../checked-engine.ts';
 import { journalOfSnapshot } from '../../memtable/apply-journal.ts';
 import { encodeCheckpointMark } from '../../memtable/checkpoint-mark.ts';
 import { journalPrefix, localPrefix, metaAppliedKey, textOfBytes } from '../../model/keyspace.ts';
-import { forEachRecord } from '../../read/engine-scan.ts';
+import { forEachRecord } from '../../scan/engine-scan.ts';
 import { sizesKey } from '../../usage/known-sizes.ts';
 import { noTotals } from '../snapshot-format.ts';
 import { putSnapshotMarker } from '../snapshot-marker.ts';

@@ -6,7 +6,7 @@ import { ViewEndedError } from '../../../../storage/errors.ts';
 import { decodeCommand } from '../../../../storage/kv/command-codec.ts';
 import { DatabaseClearing } from '../../../../storage/kv/catalog/database-clearing.ts';
 import { userDataPrefix } from '../../../../storage/kv/model/keyspace.ts';
-import type { RangeScan, Span } from '../../../../storage/kv/read/range-scan.ts';
+import type { RangeScan, Span } from '../../../../storage/kv/scan/range-scan.ts';
 import type { StateView } from '../../../../storage/kv/read/reader.ts';
 import { diskBudget } from '../../../../storage/space/disk-budget.ts';
 import { startSweepers } from '../../../../storage/kv/sweepers.ts';

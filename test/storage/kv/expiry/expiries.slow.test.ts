@@ -13,7 +13,7 @@ import { expiredMax } from '../../../../storage/kv/expiry/due-keys.ts';
 import { Expiries } from '../../../../storage/kv/expiry/expiries.ts';
 import { decodeExpiryKey, expiryKeyOfWire } from '../../../../storage/kv/expiry/expiry-key.ts';
 import { metaExpiringKey } from '../../../../storage/kv/model/keyspace.ts';
-import { readCount } from '../../../../storage/kv/read/engine-scan.ts';
+import { readCount } from '../../../../storage/kv/scan/engine-scan.ts';
 import type { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { atomic, bytesValue, openMachine, u64 } from '../../../support/storage/kv-fixture.ts';

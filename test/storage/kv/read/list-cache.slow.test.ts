@@ -11,7 +11,7 @@ import { HeldEngine } from '../../../support/storage/held-engine.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { atomic, bytesValue, entryOf, openMachine } from '../../../support/storage/kv-fixture.ts';
 import { entriesOf, keysEncoding, span, textOfList } from '../../../support/storage/text-lists.ts';
-import type { ListedEntry } from '../../../../storage/kv/read/range-scan.ts';
+import type { ListedEntry } from '../../../../storage/kv/scan/range-scan.ts';
 
 const all = { countMax: 1000, bytesMax: Infinity };
 const now = asWallMs(100);

@@ -11,7 +11,7 @@ import { encodeRecord, recordVersionstamp } from '../../../../storage/kv/model/r
 import { formatVersionstamp, versionstampAt } from '../../../../api/model/index.ts';
 import { encoded } from '../../../support/storage/encoded-writes.ts';
 import { getIn } from '../../../support/storage/view-get.ts';
-import type { RangeScan } from '../../../../storage/kv/read/range-scan.ts';
+import type { RangeScan } from '../../../../storage/kv/scan/range-scan.ts';
 
 /** Returns a record that contains its index, or undefined for a deletion. */
 type Written = { readonly key: number; readonly isDeleted: boolean };

@@ -22,7 +22,7 @@ import {
 import { textOfWord } from '../../../../storage/kv/model/keyspace.ts';
 import { decodeRecord } from '../../../../storage/kv/model/record.ts';
 import { kindOf, recordKinds } from '../../../../storage/kv/records/kinds.ts';
-import { belongsTo } from '../../../../storage/kv/records/owners.ts';
+import { belongsTo } from '../../../../storage/kv/catalog/owners.ts';
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
 import { noteLoss } from '../../../../tools/transfer/salvage.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';

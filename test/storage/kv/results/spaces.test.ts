@@ -8,7 +8,7 @@ import {
   resultsPrefix,
 } from '../../../../storage/kv/results/result-record.ts';
 import { recordsInSpace } from '../../../../storage/kv/results/space-change.ts';
-import { decodeSpace, encodeSpace } from '../../../../storage/kv/results/spaces.ts';
+import { decodeSpace, encodeSpace } from '../../../../storage/kv/catalog/result-spaces.ts';
 import { encodeRecords } from '../../../../storage/kv/snapshot/snapshot-format.ts';
 import { replacementOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine } from '../../../support/storage/driven-machine.ts';

@@ -22,7 +22,7 @@ import {
   SnapshotRejectedError,
   ViewEndedError,
 } from '../../../../storage/errors.ts';
-import { forEachRecord } from '../../../../storage/kv/read/engine-scan.ts';
+import { forEachRecord } from '../../../../storage/kv/scan/engine-scan.ts';
 import { withEnvelope } from '../../../../storage/kv/record-checksum.ts';
 import { FileLayout, LayoutDecoder } from '../../../../storage/kv/snapshot/files/file-layout.ts';
 import { visitTable } from '../../../../storage/kv/snapshot/files/level-records.ts';

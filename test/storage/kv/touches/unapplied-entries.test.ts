@@ -4,7 +4,7 @@ import type { Entry } from '../../../../raft/index.ts';
 import { encodeKey } from '../../../../api/model/index.ts';
 import { Footprint, UnappliedEntries } from '../../../../storage/index.ts';
 import { Slots } from '../../../../storage/kv/catalog/slots.ts';
-import { touchesOf } from '../../../../storage/kv/read/state-queries.ts';
+import { touchesOf } from '../../../../storage/kv/state-queries.ts';
 import { setEntry } from '../../../support/storage/kv-fixture.ts';
 
 function setUp(names: string) {

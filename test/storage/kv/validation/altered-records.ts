@@ -17,7 +17,7 @@ import {
   versionOfChange,
 } from '../../../../storage/index.ts';
 import { DatabaseRecords } from '../../../../storage/kv/groups/database-records.ts';
-import { isDirectoryKey } from '../../../../storage/kv/groups/group-records.ts';
+import { isDirectoryKey } from '../../../../storage/kv/directory/group-records.ts';
 import { kindOf } from '../../../../storage/kv/records/kinds.ts';
 import { decodeChunk, encodeRecords } from '../../../../storage/kv/snapshot/snapshot-format.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';

@@ -1,12 +1,12 @@
 import { expect, test, vi } from 'vitest';
-import { silentLogger } from '../../../../base/logger.ts';
-import { Scheduler } from '../../../../base/scheduler.ts';
-import { decodeCommand } from '../../../../storage/kv/command-codec.ts';
-import { QuotaKeeper } from '../../../../storage/kv/usage/quota-keeper.ts';
-import { UsageMeter } from '../../../../storage/kv/usage/usage-meter.ts';
-import { ManualClock } from '../../../support/manual-clock.ts';
-import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
-import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+import { silentLogger } from '../../../base/logger.ts';
+import { Scheduler } from '../../../base/scheduler.ts';
+import { decodeCommand } from '../../../storage/kv/command-codec.ts';
+import { QuotaKeeper } from '../../../storage/kv/usage/quota-keeper.ts';
+import { UsageMeter } from '../../../storage/kv/usage-meter.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
+import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 
 const onFatal = (error: unknown) => expect.unreachable(String(error));
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ChangeCursor, ChangeJournal } from '../../../../storage/kv/catalog/change-journal.ts';
+import { ChangeCursor, ChangeJournal } from '../../../../storage/kv/directory/change-journal.ts';
 
 test('a cursor gets each change once, or learns that it must visit all databases', () => {
   const [journal, cursor] = [new ChangeJournal(), new ChangeCursor()];

@@ -9,7 +9,7 @@ import {
   decodeSession,
   encodeResponse,
   encodeSession,
-} from '../../../../storage/kv/session/session-record.ts';
+} from '../../../../storage/kv/model/session-record.ts';
 
 const count = fc.maxSafeNat();
 const half = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });

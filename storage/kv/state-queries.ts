@@ -1,53 +1,53 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
-import { featureVersions } from '../../../api/model/index.ts';
-import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../../base/brand.ts';
-import type { Entry, HashMismatch, SnapshotMeta } from '../../../raft/index.ts';
-import { laterOf, type AppliedState } from '../applied-state.ts';
-import type { CatalogReads } from '../catalog/catalog.ts';
-import type { StateFormat } from '../checked-engine.ts';
-import type { ChangeHistory, ChangeReads } from '../changes/change-log.ts';
-import type { BackupState } from '../model/backup.ts';
-import type { AtomicCommand } from '../model/command.ts';
-import { findRefusals } from '../separate-commits.ts';
-import { findMismatch } from '../mismatch-marker.ts';
-import { chunkKey, findBlobIn, findOwnedBlob } from '../blobs/blob-record.ts';
-import { readUploadedBlobSize } from '../model/blob.ts';
-import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
-import { lookUp } from '../../engine/engine.ts';
-import type { Miss } from './cold-reads.ts';
-import type { EncodedList, ListLimit } from './list-cache.ts';
-import { releaseSize } from '../queue/ordering.ts';
-import { isHeldKey, type Delivery } from '../queue/queue-keys.ts';
-import type { QueuedMessage } from '../queue/queued-message.ts';
+import { featureVersions } from '../../api/model/index.ts';
+import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
+import type { Entry, HashMismatch, SnapshotMeta } from '../../raft/index.ts';
+import { laterOf, type AppliedState } from './applied-state.ts';
+import type { CatalogReads } from './catalog/catalog.ts';
+import type { StateFormat } from './checked-engine.ts';
+import type { ChangeHistory, ChangeReads } from './changes/change-log.ts';
+import type { BackupState } from './model/backup.ts';
+import type { AtomicCommand } from './model/command.ts';
+import { findRefusals } from './separate-commits.ts';
+import { findMismatch } from './mismatch-marker.ts';
+import { chunkKey, findBlobIn, findOwnedBlob } from './blobs/blob-record.ts';
+import { readUploadedBlobSize } from './model/blob.ts';
+import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
+import { lookUp } from '../engine/engine.ts';
+import type { Miss } from './read/cold-reads.ts';
+import type { EncodedList, ListLimit } from './read/list-cache.ts';
+import { releaseSize } from './queue/ordering.ts';
+import { isHeldKey, type Delivery } from './queue/queue-keys.ts';
+import type { QueuedMessage } from './queue/queued-message.ts';
 import {
   attemptsOfMessage,
   decodeQueuedMessage,
   leaseOfMessage,
   rejectionSize,
-} from '../queue/queued-message.ts';
-import { indexOfSpan } from '../indexes/index-reads.ts';
-import type { StoredIndex } from '../indexes/index-record.ts';
-import { pointerKeyOfName, targetOf } from '../indexes/pointers.ts';
-import type { ChangeRange } from '../changes/change-range.ts';
-import { storageRange } from '../changes/change-range.ts';
-import type { KeyText } from '../model/keyspace.ts';
-import type { EncodedRange } from './reader.ts';
-import type { StoredEntry } from '../model/record.ts';
-import { knownReplacementOf } from '../results/old-replacements.ts';
-import { plainSpace } from '../results/spaces.ts';
-import { findFirstResult, idempotencyKey } from '../session/idempotency.ts';
-import { findSnapshotMarker } from '../snapshot/snapshot-marker.ts';
-import type { Touches } from '../touches/touches.ts';
-import type { UsageReads } from '../usage/ledger.ts';
-import { ChangedKeys } from '../groups/changed-keys.ts';
-import type { DatabaseRecords } from '../groups/database-records.ts';
-import { KvorumError } from '../../../base/errors.ts';
-import { commandOf, readingOf } from '../command-codec.ts';
-import type { EarlierState } from '../commands/definition.ts';
-import { touchesOfMutations } from '../commands/mutations.ts';
-import { definitionOf } from '../commands/table.ts';
-import { everything, nothing, onlyJumps } from '../touches/touches.ts';
-import { asLogIndex } from '../../../base/brand.ts';
+} from './queue/queued-message.ts';
+import { indexOfSpan } from './indexes/index-reads.ts';
+import type { StoredIndex } from './indexes/index-record.ts';
+import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
+import type { ChangeRange } from './changes/change-range.ts';
+import { storageRange } from './changes/change-range.ts';
+import type { KeyText } from './model/keyspace.ts';
+import type { EncodedRange } from './read/reader.ts';
+import type { StoredEntry } from './model/record.ts';
+import { knownReplacementOf } from './results/old-replacements.ts';
+import { plainSpace } from './catalog/result-spaces.ts';
+import { findFirstResult, idempotencyKey } from './session/idempotency.ts';
+import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
+import type { Touches } from './touches/touches.ts';
+import type { UsageReads } from './usage/ledger.ts';
+import { ChangedKeys } from './groups/changed-keys.ts';
+import type { DatabaseRecords } from './groups/database-records.ts';
+import { KvorumError } from '../../base/errors.ts';
+import { commandOf, readingOf } from './command-codec.ts';
+import type { EarlierState } from './commands/definition.ts';
+import { touchesOfMutations } from './mutations/mutations.ts';
+import { definitionOf } from './commands/table.ts';
+import { everything, nothing, onlyJumps } from './touches/touches.ts';
+import { asLogIndex } from '../../base/brand.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {

@@ -13,7 +13,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Schedule } from '../model/schedule.ts';
-import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from '../queue/queued-message.ts';
+import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
 import type { ReadView } from '../read/reader.ts';
 
 /** Per database. Changing it changes the log format (N-6). */

@@ -1,7 +1,7 @@
 /** Reads records of several kinds in pages. Each page may come from another view. */
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { spanOfPrefix, type ScanLimit } from '../read/range-scan.ts';
+import { spanOfPrefix, type ScanLimit } from './range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 
 export type RecordPage = {

@@ -40,7 +40,7 @@ import type {
 } from '../../../api/model/index.ts';
 import { decodeRefusal } from '../codec-fields.ts';
 import type { DigestLanes } from '../digest.ts';
-import type { RecordText } from '../model/record.ts';
+import type { RecordText } from './record.ts';
 
 /** An encoded response, decoded only if its request is retried. */
 export type ResponseText = string;

@@ -6,22 +6,22 @@
  * A large database has an estimate instead (known-sizes.ts). It is scanned again only when half of its records have
  * changed their size, so its scans read at most two records for each record that is written.
  */
-import type { DatabaseNumber } from '../../../base/brand.ts';
-import type { MeasuredSize, Usage } from '../../../api/model/index.ts';
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
-import type { RunningTask, Scheduler, Step } from '../../../base/scheduler.ts';
-import { CorruptionError, ViewEndedError } from '../../errors.ts';
-import type { KvStateMachine } from '../state-machine.ts';
-import { backendCaller } from '../results/result-record.ts';
-import { Shares } from '../results/shares.ts';
-import { resultBytesOf } from './account.ts';
-import { SizeScan } from './size-scan.ts';
-import { mapConcurrently } from '../../../base/map-concurrently.ts';
-import { Ranking } from '../../../base/ranking.ts';
-import { fetchesAtOnceMax } from '../../engine/engine.ts';
-import { ChangeCursor } from '../catalog/change-journal.ts';
-import { estimateOf, type KnownSize } from './known-size.ts';
+import type { DatabaseNumber } from '../../base/brand.ts';
+import type { MeasuredSize, Usage } from '../../api/model/index.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { RunningTask, Scheduler, Step } from '../../base/scheduler.ts';
+import { CorruptionError, ViewEndedError } from '../errors.ts';
+import type { KvStateMachine } from './state-machine.ts';
+import { backendCaller } from './results/result-record.ts';
+import { Shares } from './results/shares.ts';
+import { resultBytesOf } from './usage/account.ts';
+import { SizeScan } from './usage/size-scan.ts';
+import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { Ranking } from '../../base/ranking.ts';
+import { fetchesAtOnceMax } from '../engine/engine.ts';
+import { ChangeCursor } from './directory/change-journal.ts';
+import { estimateOf, type KnownSize } from './usage/known-size.ts';
 
 /** The least time between two rounds over the changed databases. */
 const roundIntervalMs = 10_000;

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { MapFork } from '../../../../storage/kv/prefetch/map-fork.ts';
+import { MapFork } from '../../../storage/kv/map-fork.ts';
 
 it('behaves like a copy, and leaves the original as it is', () => {
   const change = fc.tuple(fc.constantFrom('set', 'delete', 'mutate', 'clear'), fc.nat(5));

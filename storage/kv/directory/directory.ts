@@ -15,7 +15,7 @@ import {
   type KeyText,
 } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import {
   decodeMessage,
@@ -34,8 +34,8 @@ import {
   neverHeld,
   type Ownership,
 } from './ownership.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
-import { ChangeJournal } from '../catalog/change-journal.ts';
+import { MapFork } from '../map-fork.ts';
+import { ChangeJournal } from './change-journal.ts';
 
 /** The changed keys that are remembered. A group that is further behind compares the whole directory. */
 const changedKeysMax = 2048;

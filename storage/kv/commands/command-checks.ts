@@ -4,7 +4,7 @@ import type * as wire from '../../../protos/gen/groups.ts';
 import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
 import { groupNumbersMax } from '../groups/group-ids.ts';
-import { fromStoredRecords, isDirectoryKey } from '../groups/group-records.ts';
+import { fromStoredRecords, isDirectoryKey } from '../directory/group-records.ts';
 import { findImportRecordProblem } from '../import-records.ts';
 import { findLoadProblem } from '../load/load-checks.ts';
 import { featuresToMove } from '../load/load-version.ts';
@@ -13,8 +13,8 @@ import type { KeyText } from '../model/keyspace.ts';
 import { kindOf } from '../records/kinds.ts';
 import { findScheduleProblem } from '../schedule/cron.ts';
 import { decodeAccount } from '../usage/account.ts';
-import { hasSafeNumbers, isName, numberMax } from './bounds.ts';
-import { isValidRecord, passes } from './record-checks.ts';
+import { hasSafeNumbers, isName, numberMax } from '../validation/bounds.ts';
+import { isValidRecord, passes } from '../validation/record-checks.ts';
 
 const changeFeatures: Readonly<Record<NonNullable<wire.GroupChange['kind']>, FeatureName>> = {
   enlist: 'groups',

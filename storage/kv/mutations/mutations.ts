@@ -8,7 +8,7 @@ import type { Admission, AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, versionstampAt, type Mutation } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, touchedPrefix } from '../model/keyspace.ts';
-import type { Span } from '../read/range-scan.ts';
+import type { Span } from '../scan/range-scan.ts';
 import type { Touches } from '../touches/touches.ts';
 import { executeIncrement } from './increment.ts';
 import type { Commit } from './mutation-effects.ts';

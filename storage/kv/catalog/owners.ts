@@ -1,13 +1,13 @@
 /** Finds the records of one database, by the column `owner` of kinds.ts. */
 import { findBlobRecord, idOfBlobKey, idOfTimerKey } from '../blobs/blob-record.ts';
-import { decodeToken } from '../catalog/catalog-record.ts';
-import type { DatabaseAddress } from '../catalog/slots.ts';
+import { decodeToken } from './catalog-record.ts';
+import type { DatabaseAddress } from './slots.ts';
 import type { FindRecord } from '../effects.ts';
 import { decodeExpiryKey } from '../expiry/expiry-key.ts';
 import { textOfWord, wordAt, type KeyText } from '../model/keyspace.ts';
 import { decodeTimerKey } from '../queue/queue-timers.ts';
-import { decodeSession } from '../session/session-record.ts';
-import { kindOf, type ByKind, type RecordKind } from './kinds.ts';
+import { decodeSession } from '../model/session-record.ts';
+import { kindOf, type ByKind, type RecordKind } from '../records/kinds.ts';
 
 type BelongsTo = (address: DatabaseAddress, key: KeyText, find: FindRecord) => boolean;
 

@@ -1,10 +1,10 @@
 /** A range check names its entries by their number and digest, so that they stay out of the log. */
 import { createHash } from 'node:crypto';
 import { formatVersionstamp, IndexNotReadyError } from '../../../api/model/index.ts';
-import type { CheckedRange, Command, CommandCheck } from '../model/command.ts';
-import { textOfBytes } from '../model/keyspace.ts';
-import { recordExpiresAt, recordVersionstamp } from '../model/record.ts';
-import type { RangeScan } from '../read/range-scan.ts';
+import type { CheckedRange, Command, CommandCheck } from './command.ts';
+import { textOfBytes } from './keyspace.ts';
+import { recordExpiresAt, recordVersionstamp } from './record.ts';
+import type { RangeScan } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 
 /** Limits on one read of a scan. */
