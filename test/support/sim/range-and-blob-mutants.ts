@@ -4,7 +4,7 @@ import type { SimMutant } from './apply-mutant.ts';
 export const rangeAndBlobMutants: readonly SimMutant[] = [
   {
     rule: 'ranges: a list ignores tombstones',
-    file: 'storage/kv/read/reader',
+    file: 'storage/kv/read/merged-scan',
     find: `isHidden(this.#tombstones, pair.key, pair.record)`,
     replace: `false`,
     seedsMax: 40,
