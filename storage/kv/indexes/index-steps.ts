@@ -6,7 +6,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { isExpired, recordVersionstamp } from '../model/record.ts';
 import { contains, isHidden } from '../ranges/tombstone.ts';
-import type { Span } from '../scan/range-scan.ts';
+import { pagesOf, type Span } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { StoredIndex } from './index-record.ts';
 import { isMaintained } from './index-record.ts';
@@ -57,20 +57,15 @@ async function scanKeys(
   const scan = view.scanStored({ ...span, headsOnly: true });
   const keys: KeyText[] = [];
   let [bytes, skipped] = [0, 0];
-  try {
-    for (;;) {
-      const entries = await scan.next({ countMax: keysMax, bytesMax: keyBytesMax });
-      if (entries.length === 0) return { keys, next: '' };
-      for (const { key, record } of entries) {
-        if (isWanted(key, record)) {
-          keys.push(key);
-          bytes += key.length;
-        } else skipped += 1;
-        if (keys.length >= keysMax || bytes >= keyBytesMax || skipped >= skippedPerKey * keysMax)
-          return { keys, next: `${key}\0` };
-      }
+  for await (const entries of pagesOf(scan, { countMax: keysMax, bytesMax: keyBytesMax })) {
+    for (const { key, record } of entries) {
+      if (isWanted(key, record)) {
+        keys.push(key);
+        bytes += key.length;
+      } else skipped += 1;
+      if (keys.length >= keysMax || bytes >= keyBytesMax || skipped >= skippedPerKey * keysMax)
+        return { keys, next: `${key}\0` };
     }
-  } finally {
-    await scan.close();
   }
+  return { keys, next: '' };
 }

@@ -10,7 +10,7 @@ import type { KeyText } from '../model/keyspace.ts';
 import { bytesOfText, textOfBytes, textOfWord, userDataPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { contains } from '../ranges/tombstone.ts';
-import type { ListedEntry, Span } from '../scan/range-scan.ts';
+import { pagesOf, type ListedEntry, type Span } from '../scan/range-scan.ts';
 import { isLive, nameOfPointer, requireReady, type ViewRecords } from './index-reads.ts';
 import type { StoredIndex } from './index-record.ts';
 import type { IndexSet } from './index-set.ts';
@@ -105,21 +105,16 @@ class Page {
   async check({ start, end }: Span): Promise<KeyText | undefined> {
     const scan = this.#records.scan({ start, end, reverse: false });
     const arePointers = contains(this.#index.pointers, start);
-    try {
-      for (;;) {
-        const batch = await scan.next(scanLimit);
-        if (batch.length === 0) return undefined;
-        for (const stored of batch) {
-          const workMax = this.#records.isOutdated() ? outdatedWorkMax : pageWorkMax;
-          if (this.#work >= workMax || this.faults.length >= pageFaultsMax) return stored.key;
-          if (this.#work > 0 && this.#isLate()) return stored.key;
-          await this.#spend(stored.record, 1);
-          await (arePointers ? this.#checkPointer(stored) : this.#checkEntry(stored));
-        }
+    for await (const batch of pagesOf(scan, scanLimit)) {
+      for (const stored of batch) {
+        const workMax = this.#records.isOutdated() ? outdatedWorkMax : pageWorkMax;
+        if (this.#work >= workMax || this.faults.length >= pageFaultsMax) return stored.key;
+        if (this.#work > 0 && this.#isLate()) return stored.key;
+        await this.#spend(stored.record, 1);
+        await (arePointers ? this.#checkPointer(stored) : this.#checkEntry(stored));
       }
-    } finally {
-      await scan.close();
     }
+    return undefined;
   }
 
   async #checkEntry({ key, record }: ListedEntry): Promise<void> {

@@ -17,7 +17,7 @@ import {
   userDataPrefix,
   userDataPrefixBytes,
 } from '../model/keyspace.ts';
-import type { ListedEntry, RangeScan } from '../scan/range-scan.ts';
+import { pagesOf } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
 import { withoutPause } from '../queue/schedule-record.ts';
@@ -33,7 +33,7 @@ import { completeResults, toLoadedResult } from './load-results.ts';
 import { valueBytesOf } from '../model/record.ts';
 
 /** A page exceeds this by less than its last record. */
-const pageBytes = 256 * 1024;
+const pageLimit = { countMax: loadRecordsMax, bytesMax: 256 * 1024 };
 
 /** An action, and the number of entries that it adds. `entryBytes` is the size of their keys and values. */
 export type LoadPart = {
@@ -105,7 +105,7 @@ export async function countOverdue(
   const end = expiryKey({ dataKey: '', expiresAt: wall + 1, versionstamp: '' });
   let count = 0;
   try {
-    for await (const page of pagesOf(view.scanStored({ start: expiryPrefix, end }))) {
+    for await (const page of pagesOf(view.scanStored({ start: expiryPrefix, end }), pageLimit)) {
       for (const { key } of page) {
         if (isOfIdempotencyRecord(key)) continue;
         const dataKey = asBuffer(bytesOfText(decodeExpiryKey(key).dataKey));
@@ -123,7 +123,7 @@ export async function countOverdue(
 
 async function* readEntries({ view, database, indexes }: Source): AsyncGenerator<LoadPart> {
   const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
-  for await (const page of pagesOf(view.scan({ database, ...everything }))) {
+  for await (const page of pagesOf(view.scan({ database, ...everything }), pageLimit)) {
     for (const part of splitForIndexes(page, indexes)) {
       const chunk = encodeRecords(
         part.map(({ key, record }) => [userDataPrefix(firstSlot) + key, record]),
@@ -139,7 +139,7 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
 
 async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
   const queues = { start: queuesPrefix(slot), end: queuesPrefix(slotAfter(slot)) };
-  for await (const page of pagesOf(view.scanStored(queues))) {
+  for await (const page of pagesOf(view.scanStored(queues), pageLimit)) {
     const chunk = encodeRecords(
       page.map(({ key, record }) => [
         queuesPrefix(firstSlot) + key.slice(queuesPrefixBytes),
@@ -161,7 +161,7 @@ async function* readResults({
   yield { action: { kind: 'records', chunk: encodeRecords([completeResults]) }, entries: 0 };
   for (const space of new Set([own.space, ...own.earlier])) {
     const span = { start: resultsPrefix(space), end: resultsPrefix(space + 1) };
-    for await (const page of pagesOf(view.scanStored(span))) {
+    for await (const page of pagesOf(view.scanStored(span), pageLimit)) {
       const stored = page.map(({ key, record }) => [key, record] as const);
       const results =
         space === own.space
@@ -178,7 +178,7 @@ async function* readResults({
 
 async function* readBlobs({ machine, view, database, slot }: Source): AsyncGenerator<LoadAction> {
   const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slotAfter(slot)))];
-  for await (const page of pagesOf(view.scanStored({ start, end }))) {
+  for await (const page of pagesOf(view.scanStored({ start, end }), pageLimit)) {
     for (const owner of page) {
       const key = bytesOfText(owner.key.slice(start.length));
       const found = machine.findBlob(database, key);
@@ -192,17 +192,5 @@ async function* readBlobs({ machine, view, database, slot }: Source): AsyncGener
         yield { kind: 'blobChunk', key, number, data, expiresAt };
       }
     }
-  }
-}
-
-async function* pagesOf(scan: RangeScan): AsyncGenerator<readonly ListedEntry[]> {
-  try {
-    for (;;) {
-      const page = await scan.next({ countMax: loadRecordsMax, bytesMax: pageBytes });
-      if (page.length === 0) return;
-      yield page;
-    }
-  } finally {
-    await scan.close();
   }
 }

@@ -21,6 +21,7 @@ import type { QueueSummary, StoredDeadLetter } from './queue-records.ts';
 import { decodeDeadLetter, decodeQueueSummary } from './queue-records.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { RecordText } from '../model/record.ts';
+import { firstPageOf } from '../scan/range-scan.ts';
 
 export type Page = {
   /** At least 1. */
@@ -129,12 +130,8 @@ async function read(
 ): Promise<PageOf<StoredMessage>> {
   if (range.start >= range.end) return { items: [], hasMore: false };
   const scan = view.scanStored(range);
-  try {
-    const items = await scan.next(page);
-    return { items, hasMore: items.length >= page.countMax || bytesOf(items) >= page.bytesMax };
-  } finally {
-    await scan.close();
-  }
+  const items = await firstPageOf(scan, page);
+  return { items, hasMore: items.length >= page.countMax || bytesOf(items) >= page.bytesMax };
 }
 
 function bytesOf(items: readonly StoredMessage[]): number {

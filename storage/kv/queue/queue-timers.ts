@@ -24,6 +24,7 @@ import { findTimerTarget } from './queue-keys.ts';
 import { decodeReservation, diedAtOf } from './queue-records.ts';
 import type { StateView } from '../read/reader.ts';
 import { decodeSchedule, isScheduleKey } from './schedule-record.ts';
+import { pagesOf } from '../scan/range-scan.ts';
 
 /** Retention of dead letters. Changing it changes the log format (N-6). */
 const deadLetterMs = 14 * 86_400_000;
@@ -89,17 +90,10 @@ export async function* findDueTimers(
   view: StateView,
 ): AsyncGenerator<readonly KeyText[]> {
   const scan = view.scanAll(queueTimersPrefix);
-  try {
-    for (;;) {
-      const entries = await scan.next({ countMax: dueMax, bytesMax: dueBytesMax });
-      const timers = entries
-        .map(({ key }) => key)
-        .filter((key) => key.startsWith(queueTimersPrefix));
-      const due = timers.filter((key) => decodeTimerKey(key).time <= now);
-      if (due.length === 0) return;
-      yield due;
-    }
-  } finally {
-    await scan.close();
+  for await (const entries of pagesOf(scan, { countMax: dueMax, bytesMax: dueBytesMax })) {
+    const timers = entries.map(({ key }) => key).filter((key) => key.startsWith(queueTimersPrefix));
+    const due = timers.filter((key) => decodeTimerKey(key).time <= now);
+    if (due.length === 0) return;
+    yield due;
   }
 }

@@ -15,6 +15,7 @@ import type { RecordText } from '../model/record.ts';
 import type { Schedule } from '../model/schedule.ts';
 import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
 import type { ReadView } from '../read/reader.ts';
+import { firstPageOf } from '../scan/range-scan.ts';
 
 /** Per database. Changing it changes the log format (N-6). */
 export const schedulesMax = 100;
@@ -107,10 +108,6 @@ export async function readSchedules(
     start,
     end: name === undefined ? scheduleCountKey(slot) : `${start}\0`,
   });
-  try {
-    const records = await scan.next({ countMax: schedulesMax, bytesMax: Infinity });
-    return records.map(({ key, record }) => decodeSchedule(key, record));
-  } finally {
-    await scan.close();
-  }
+  const records = await firstPageOf(scan, { countMax: schedulesMax, bytesMax: Infinity });
+  return records.map(({ key, record }) => decodeSchedule(key, record));
 }

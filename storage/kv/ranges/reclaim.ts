@@ -5,6 +5,7 @@ import { partitionPoint } from '../search.ts';
 import type { StateView } from '../read/reader.ts';
 import type { Tombstone, Tombstones } from './tombstone.ts';
 import { isHidden } from './tombstone.ts';
+import { firstPageOf } from '../scan/range-scan.ts';
 
 /** The records of one command at the lowest pace, which keep it to about a millisecond of apply. */
 export const reclaimKeysMaxDefault = 256;
@@ -55,24 +56,20 @@ async function scanStep(
 ): Promise<ReclaimStep> {
   const { versionstamp, next: from, end } = tombstone;
   const scan = view.scanStored({ start: from, end, headsOnly: true });
-  try {
-    const entries = await scan.next({ ...budget });
-    budget.countMax -= entries.length;
-    for (const { key, record } of entries) budget.bytesMax -= key.length + record.length;
-    const keys = entries
-      .filter(({ key, record }) => isHidden([tombstone], key, record))
-      .map(({ key }) => key);
-    const last = entries.at(-1)?.key;
-    // A scan returns less than its limits only at the end of its range.
-    return {
-      versionstamp,
-      from,
-      next: last !== undefined && isSpent(budget) ? `${last}\0` : end,
-      keys,
-    };
-  } finally {
-    await scan.close();
-  }
+  const entries = await firstPageOf(scan, { ...budget });
+  budget.countMax -= entries.length;
+  for (const { key, record } of entries) budget.bytesMax -= key.length + record.length;
+  const keys = entries
+    .filter(({ key, record }) => isHidden([tombstone], key, record))
+    .map(({ key }) => key);
+  const last = entries.at(-1)?.key;
+  // A scan returns less than its limits only at the end of its range.
+  return {
+    versionstamp,
+    from,
+    next: last !== undefined && isSpent(budget) ? `${last}\0` : end,
+    keys,
+  };
 }
 
 function isSpent({ countMax, bytesMax }: Budget): boolean {

@@ -46,7 +46,7 @@ import type { RecordText, StoredEntry } from '../model/record.ts';
 import { recordVersionstamp } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { visibleParts } from '../ranges/tombstone.ts';
-import type { RangeScan, Span } from '../scan/range-scan.ts';
+import { firstPageOf, type RangeScan, type Span } from '../scan/range-scan.ts';
 import { findInMemtables, MergedScan, type ScanRange, type ScanSource } from './merged-scan.ts';
 
 type Detail = {
@@ -326,12 +326,8 @@ class OpenView implements StateView {
 
   async #scanOne(key: KeyText, { headsOnly }: Detail): Promise<Version> {
     const scan = this.scanStored({ start: key, end: `${key}\0`, headsOnly });
-    try {
-      const [entry] = await scan.next({ countMax: 1, bytesMax: 1 });
-      return { record: entry?.record };
-    } finally {
-      await scan.close();
-    }
+    const [entry] = await firstPageOf(scan, { countMax: 1, bytesMax: 1 });
+    return { record: entry?.record };
   }
 
   #scanVisible(

@@ -1,7 +1,7 @@
 /** Reads records of several kinds in pages. Each page may come from another view. */
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { spanOfPrefix, type ScanLimit } from './range-scan.ts';
+import { firstPageOf, spanOfPrefix, type ScanLimit } from './range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 
 export type RecordPage = {
@@ -32,16 +32,12 @@ export async function readPage(
     const end = upTo === '' || upTo >= span.end ? span.end : `${upTo}\0`;
     if (start >= end) continue;
     const scan = view.scanStored({ start, end, headsOnly });
-    try {
-      // A scan returns less than its limits only at the end of its range.
-      for (const { key, record } of await scan.next({ countMax, bytesMax })) {
-        records.set(key, record);
-        countMax -= 1;
-        bytesMax -= key.length + record.length;
-        if (countMax <= 0 || bytesMax <= 0) return { records, last: key };
-      }
-    } finally {
-      await scan.close();
+    // A scan returns less than its limits only at the end of its range.
+    for (const { key, record } of await firstPageOf(scan, { countMax, bytesMax })) {
+      records.set(key, record);
+      countMax -= 1;
+      bytesMax -= key.length + record.length;
+      if (countMax <= 0 || bytesMax <= 0) return { records, last: key };
     }
   }
   return { records, last: '' };

@@ -1,4 +1,4 @@
-/** The types that scans and the list cache share. */
+/** The types that scans and the list cache share, and the ways to read a scan. */
 import type { RecordText } from '../model/record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 
@@ -33,6 +33,31 @@ export interface RangeScan {
   next(limit: ScanLimit, requeue?: () => Promise<void>): Promise<readonly ListedEntry[]>;
   /** Safe to call twice. */
   close(): Promise<void>;
+}
+
+/** Reads one page, and closes the scan. */
+export async function firstPageOf(
+  scan: RangeScan,
+  limit: ScanLimit,
+): Promise<readonly ListedEntry[]> {
+  try {
+    return await scan.next(limit);
+  } finally {
+    await scan.close();
+  }
+}
+
+/** Yields no empty page. Closes the scan when the loop ends, in whatever way. */
+export async function* pagesOf(
+  scan: RangeScan,
+  limit: ScanLimit,
+): AsyncGenerator<readonly ListedEntry[]> {
+  try {
+    for (let page = await scan.next(limit); page.length > 0; page = await scan.next(limit))
+      yield page;
+  } finally {
+    await scan.close();
+  }
 }
 
 /** The storage keys [start, end) of one database. */

@@ -12,7 +12,7 @@ import { idempotencyPrefix, isUserDataKey, textOfWord, userDataPrefix } from '..
 import { isExpired } from '../model/record.ts';
 import type { Tombstones } from '../ranges/tombstone.ts';
 import { isHidden } from '../ranges/tombstone.ts';
-import { spanOfPrefix, type ListedEntry, type Span } from '../scan/range-scan.ts';
+import { firstPageOf, spanOfPrefix, type ListedEntry, type Span } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import { recordKinds, type ByKind } from '../records/kinds.ts';
 import { sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
@@ -148,9 +148,5 @@ export class SizeScan {
 
 async function read(view: ReadView, span: Span, countMax: number): Promise<readonly ListedEntry[]> {
   const scan = view.scanStored({ start: span.start, end: span.end, headsOnly: true });
-  try {
-    return await scan.next({ countMax, bytesMax: bytesPerStep });
-  } finally {
-    await scan.close();
-  }
+  return await firstPageOf(scan, { countMax, bytesMax: bytesPerStep });
 }
