@@ -12,6 +12,7 @@ import type { CheckedEngine } from './checked-engine.ts';
 import { changeValuesPrefix, lookupMarkerKey, migrationMarkerKey } from './model/keyspace.ts';
 import { inRawForm } from './model/record.ts';
 import { hasEnvelope } from './record-checksum.ts';
+import { batchesOf } from './scan/engine-scan.ts';
 
 /** Records read per turn of the event loop. */
 const recordsPerTurn = 500;
@@ -83,27 +84,20 @@ export class FormatMigration {
     start: string,
     bytes: number,
   ): Promise<{ readonly puts: readonly EngineWrite[]; readonly next: string | undefined }> {
-    const snapshot = this.#deps.stored.snapshot();
     // Only records of format 5 are in the value log, so their values need not be read.
-    const range = { start, end: changeValuesPrefix, reverse: false, omitsValue: () => true };
-    const iterator = snapshot.iterate(range);
+    const range = { start, end: changeValuesPrefix, omitsValue: () => true };
     const puts: EngineWrite[] = [];
-    try {
-      for (let left = bytes; ;) {
-        const pairs = await iterator.next(recordsPerTurn);
-        if (pairs.length === 0) return { puts, next: undefined };
-        for (const pair of pairs) {
-          const [key, value] = pair;
-          if (!isVerifiedHead(pair) && !hasEnvelope(value))
-            puts.push({ kind: 'put', key, value: inRawForm(key, value) });
-          left -= key.length + value.length + recordOverheadBytes;
-          if (left <= 0) return { puts, next: `${key}\0` };
-        }
+    let left = bytes;
+    for await (const pairs of batchesOf(this.#deps.stored, range, recordsPerTurn)) {
+      for (const pair of pairs) {
+        const [key, value] = pair;
+        if (!isVerifiedHead(pair) && !hasEnvelope(value))
+          puts.push({ kind: 'put', key, value: inRawForm(key, value) });
+        left -= key.length + value.length + recordOverheadBytes;
+        if (left <= 0) return { puts, next: `${key}\0` };
       }
-    } finally {
-      await iterator.close();
-      snapshot.close();
     }
+    return { puts, next: undefined };
   }
 }
 

@@ -6,11 +6,12 @@
 import type { LogIndex } from '../../base/brand.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { EngineDirectory } from '../engine/engine-directory.ts';
-import type { Engine, EngineWrite } from '../engine/engine.ts';
+import type { EngineWrite } from '../engine/engine.ts';
 import { repairLookups } from '../engine/lookup-repair.ts';
 import { decodeCheckpointMark } from './memtable/checkpoint-mark.ts';
 import { bytesOfText, lookupMarkerKey, metaAppliedKey } from './model/keyspace.ts';
 import { hasEnvelope } from './record-checksum.ts';
+import { firstBatchOf } from './scan/engine-scan.ts';
 
 /** Must be in the same batch as the checkpoint mark of `index`. */
 export function putLookupMarker(index: LogIndex): EngineWrite {
@@ -24,7 +25,13 @@ export async function repairLookupsIfNeeded(
 ): Promise<void> {
   const { engine } = directory;
   if (engine.tables === undefined) return;
-  const mark = await readMark(engine);
+  // An iterator, because a point lookup of the mark may be wrong too.
+  const pairs = await firstBatchOf(
+    engine,
+    { start: metaAppliedKey, end: `${metaAppliedKey}\0` },
+    1,
+  );
+  const mark = pairs[0]?.[1];
   if (mark === undefined || hasEnvelope(mark)) return;
   const { index } = decodeCheckpointMark(bytesOfText(mark));
   if (engine.get(lookupMarkerKey) === String(index)) return;
@@ -33,20 +40,4 @@ export async function repairLookupsIfNeeded(
   await engine.write([putLookupMarker(index)]);
   await directory.syncNames();
   logger[repairedCount > 0 ? 'warn' : 'info']({ repairedCount }, 'checked every key of the state');
-}
-
-/** Uses an iterator, because a point lookup of the mark may be wrong too. */
-async function readMark(engine: Engine): Promise<string | undefined> {
-  const snapshot = engine.snapshot();
-  const iterator = snapshot.iterate({
-    start: metaAppliedKey,
-    end: `${metaAppliedKey}\0`,
-    reverse: false,
-  });
-  try {
-    return (await iterator.next(1))[0]?.[1];
-  } finally {
-    await iterator.close();
-    snapshot.close();
-  }
 }

@@ -7,7 +7,7 @@ import { expiryEnd, expiryPrefix, metaAppliedKey, metaExpiringKey } from '../mod
 import type { KeyText } from '../model/keyspace.ts';
 import { decodeRecord, encodeRecord, inRawForm, recordVersionstamp } from '../model/record.ts';
 import type { RecordText } from '../model/record.ts';
-import { readCount } from '../scan/engine-scan.ts';
+import { batchesOf, readCount } from '../scan/engine-scan.ts';
 
 /** At most 32 MiB of values. */
 const batchKeysMax = 500;
@@ -26,36 +26,32 @@ export async function shiftDeadlines(stored: Engine, { now, byMs, signal }: Shif
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const count = readCount(engine, metaExpiringKey, 'entries that expire');
   const expiries = new Expiries({ find: (key) => engine.get(key), count });
-  const snapshot = engine.snapshot();
-  const index = snapshot.iterate({ start: expiryPrefix, end: expiryEnd, reverse: false });
-  try {
-    for (;;) {
-      signal.throwIfAborted();
-      const batch = await index.next(batchKeysMax);
-      if (batch.length === 0) return;
-      const records = new Map<KeyText, RecordText>();
-      for (const [indexKey] of batch) {
-        if (isOfIdempotencyRecord(indexKey)) continue;
-        const { dataKey, expiresAt } = decodeExpiryKey(indexKey);
-        const deadline = byMs === Infinity ? undefined : Math.min(expiresAt + byMs, deadlineMax);
-        const record = engine.get(dataKey);
-        if (record === undefined || expiresAt <= now || deadline === expiresAt) continue;
-        const changed = encodeRecord(
-          decodeRecord(record).value,
-          recordVersionstamp(record),
-          deadline,
-        );
-        records.set(dataKey, engine.format === 'plain' ? changed : inRawForm(dataKey, changed));
-      }
-      if (records.size === 0) continue;
-      await engine.write(
-        [...expiries.track(records)].map(([key, value]): EngineWrite =>
-          value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value },
-        ),
+  for await (const batch of batchesOf(
+    engine,
+    { start: expiryPrefix, end: expiryEnd },
+    batchKeysMax,
+  )) {
+    signal.throwIfAborted();
+    const records = new Map<KeyText, RecordText>();
+    for (const [indexKey] of batch) {
+      if (isOfIdempotencyRecord(indexKey)) continue;
+      const { dataKey, expiresAt } = decodeExpiryKey(indexKey);
+      const deadline = byMs === Infinity ? undefined : Math.min(expiresAt + byMs, deadlineMax);
+      const record = engine.get(dataKey);
+      if (record === undefined || expiresAt <= now || deadline === expiresAt) continue;
+      const changed = encodeRecord(
+        decodeRecord(record).value,
+        recordVersionstamp(record),
+        deadline,
       );
+      records.set(dataKey, engine.format === 'plain' ? changed : inRawForm(dataKey, changed));
     }
-  } finally {
-    await index.close();
-    snapshot.close();
+    if (records.size === 0) continue;
+    await engine.write(
+      [...expiries.track(records)].map(([key, value]): EngineWrite =>
+        value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value },
+      ),
+    );
   }
+  signal.throwIfAborted();
 }

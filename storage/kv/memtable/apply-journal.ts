@@ -18,6 +18,7 @@ import {
   journalPrefix,
   textOfBytes,
 } from '../model/keyspace.ts';
+import { firstBatchOf } from '../scan/engine-scan.ts';
 
 const recordsMax = 64;
 
@@ -78,24 +79,17 @@ export function journalOfSnapshot(last: LogIndex): EngineWrite {
 async function readRecords(
   engine: Engine,
 ): Promise<readonly { readonly first: LogIndex; readonly last: LogIndex }[]> {
-  const snapshot = engine.snapshot();
-  const iterator = snapshot.iterate({
-    start: journalPrefix,
-    end: journalEnd,
-    reverse: false,
-  });
-  try {
-    // Read one extra: a leftover record shows that the checkpoint that deleted it was lost.
-    const pairs = await iterator.next(recordsMax + 1);
-    if (pairs.length > recordsMax) throw broken('a deleted record is still present');
-    return pairs.map(([key, value]) => ({
-      first: decodeIndex(bytesOfText(key.slice(journalPrefix.length))),
-      last: decodeIndex(bytesOfText(value)),
-    }));
-  } finally {
-    await iterator.close();
-    snapshot.close();
-  }
+  // Read one extra: a leftover record shows that the checkpoint that deleted it was lost.
+  const pairs = await firstBatchOf(
+    engine,
+    { start: journalPrefix, end: journalEnd },
+    recordsMax + 1,
+  );
+  if (pairs.length > recordsMax) throw broken('a deleted record is still present');
+  return pairs.map(([key, value]) => ({
+    first: decodeIndex(bytesOfText(key.slice(journalPrefix.length))),
+    last: decodeIndex(bytesOfText(value)),
+  }));
 }
 
 function journalKey(first: LogIndex): KeyText {

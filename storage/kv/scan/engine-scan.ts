@@ -1,7 +1,9 @@
-/** Reads straight from the engine, to load state at startup. */
+/** Reads straight from the engine, as at startup. */
 import { isCount } from '../../../base/brand.ts';
-import type { Engine } from '../../engine/engine.ts';
+import type { Engine, EngineIterator, EngineRange } from '../../engine/engine.ts';
 import { CorruptionError } from '../../errors.ts';
+
+type Batch = Awaited<ReturnType<EngineIterator['next']>>;
 
 const recordsPerRead = 1000;
 
@@ -12,18 +14,33 @@ export async function forEachRecord(
   visit: (key: string, record: string) => void,
 ): Promise<void> {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+  for await (const pairs of batchesOf(engine, { start: prefix, end }, recordsPerRead))
+    for (const [key, record] of pairs) visit(key, record);
+}
+
+/** Yields the records of `range` in key order, from one snapshot, which is closed when the loop ends. No batch is empty. */
+export async function* batchesOf(
+  engine: Pick<Engine, 'snapshot'>,
+  range: Omit<EngineRange, 'reverse'>,
+  countMax: number,
+): AsyncGenerator<Batch, undefined> {
   const snapshot = engine.snapshot();
-  const iterator = snapshot.iterate({ start: prefix, end, reverse: false });
+  const iterator = snapshot.iterate({ ...range, reverse: false });
   try {
     for (;;) {
-      const pairs = await iterator.next(recordsPerRead);
+      const pairs = await iterator.next(countMax);
       if (pairs.length === 0) return;
-      for (const [key, record] of pairs) visit(key, record);
+      yield pairs;
     }
   } finally {
     await iterator.close();
     snapshot.close();
   }
+}
+
+export async function firstBatchOf(...read: Parameters<typeof batchesOf>): Promise<Batch> {
+  for await (const pairs of batchesOf(...read)) return pairs;
+  return [];
 }
 
 /** Reads a count, which is absent if 0. Throws `CorruptionError` if it is malformed. */
