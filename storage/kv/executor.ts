@@ -7,7 +7,7 @@ import { BackupRecord } from './backup/backup-record.ts';
 import { Blobs } from './blobs/blobs.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import { ClusterVersion } from './cluster-version.ts';
-import { commitStoresMore } from './commands/mutations.ts';
+import { commitStoresMore } from './mutations/mutations.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites, noWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
@@ -30,14 +30,14 @@ import { commitBulkOfSets, isBulkOfSets } from './load/bulk-sets.ts';
 import { countEnqueued } from './queue/queue-changes.ts';
 import { DeletedRanges } from './ranges/deleted-ranges.ts';
 import { isHidden } from './ranges/tombstone.ts';
-import type { Span } from './read/range-scan.ts';
+import type { Span } from './scan/range-scan.ts';
 import { commitSeparately, findRefusals, refusalOfBatch } from './separate-commits.ts';
 import { executeIdempotent } from './session/idempotency.ts';
 import { isInOrder, outOfOrder } from './session/predecessors.ts';
 import type { SessionIndex } from './session/session-index.ts';
 import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
-import type { Ledger } from './usage/ledger.ts';
+import type { UsageLedger } from './usage/ledger.ts';
 import { findKeyRefusal, findResultsOverflow } from './results/allowance.ts';
 
 /** What is loaded from the engine on open. */
@@ -46,7 +46,7 @@ export type ExecutorState = {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
-  readonly usage: Ledger;
+  readonly usage: UsageLedger;
   readonly sessionIndex: SessionIndex;
   readonly expiringCount: number;
   readonly idempotencyCount: number;
@@ -64,7 +64,7 @@ export class Executor {
   readonly catalog: Catalog;
   readonly deletedRanges: DeletedRanges;
   readonly indexes: Indexes;
-  readonly usage: Ledger;
+  readonly usage: UsageLedger;
   readonly sessions: Sessions;
   readonly expiries: Expiries;
   readonly blobs: Blobs;

@@ -23,7 +23,7 @@ import { recordTextAt, writeEndAt } from '../memtable/encoded-writes.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { idempotencyPrefix, textOfWord, usagePrefix, wordAt } from '../model/keyspace.ts';
 import type { RecordSizeCommand } from '../model/usage-command.ts';
-import { forEachRecord } from '../read/engine-scan.ts';
+import { forEachRecord } from '../scan/engine-scan.ts';
 import type { Account, Counts, TrackedSize } from './account.ts';
 import {
   decodeAccount,
@@ -35,7 +35,7 @@ import {
 } from './account.ts';
 import type { CutRecord } from './record-size.ts';
 import { cutRecordAt, sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
-import { MapFork } from '../prefetch/map-fork.ts';
+import { MapFork } from '../map-fork.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
@@ -63,7 +63,7 @@ export interface UsageReads {
   findOverestimated(): number | undefined;
 }
 
-export class Ledger implements UsageReads {
+export class UsageLedger implements UsageReads {
   readonly #catalog: Catalog;
   #accounts = new Map<number, Account>();
   /** Those with a `size`. Apply must not depend on the order, which differs after a restart. */
@@ -81,8 +81,12 @@ export class Ledger implements UsageReads {
     this.#catalog = catalog;
   }
 
-  static async read(engine: Engine, catalog: Catalog, clusterVersion: number): Promise<Ledger> {
-    const ledger = new Ledger(catalog);
+  static async read(
+    engine: Engine,
+    catalog: Catalog,
+    clusterVersion: number,
+  ): Promise<UsageLedger> {
+    const ledger = new UsageLedger(catalog);
     if (clusterVersion < featureVersions.usage) return ledger;
     await forEachRecord(engine, usagePrefix, (key, record) => {
       const account = decodeAccount(wordAt(key, usagePrefix.length), record);
@@ -94,8 +98,8 @@ export class Ledger implements UsageReads {
   }
 
   /** See `Executor.fork`. */
-  fork(catalog: Catalog): Ledger {
-    const fork = new Ledger(catalog);
+  fork(catalog: Catalog): UsageLedger {
+    const fork = new UsageLedger(catalog);
     fork.#accounts = new MapFork(this.#accounts, copyOf);
     fork.#limited = new MapFork(
       this.#limited,

@@ -9,14 +9,13 @@
  * version 6, the message may have an ordering key.
  */
 import { asSlot, type Slot } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { queuesPrefix, queuesPrefixBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { Schedule } from '../model/schedule.ts';
-import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from '../queue/queued-message.ts';
+import { decodeNumber, decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
 import type { ReadView } from '../read/reader.ts';
-import { hasDenoForms } from './deno-forms.ts';
+import { firstPageOf } from '../scan/range-scan.ts';
 
 /** Per database. Changing it changes the log format (N-6). */
 export const schedulesMax = 100;
@@ -98,12 +97,6 @@ export function decodeSchedule(key: KeyText, record: RecordText): StoredSchedule
   };
 }
 
-/** Returns the cluster version that a schedule needs. */
-export function versionOfSchedule({ cron, orderingKey }: Schedule): number {
-  if (orderingKey !== undefined) return featureVersions.orderedSchedules;
-  return hasDenoForms(cron) ? featureVersions.denoCronForms : featureVersions.schedules;
-}
-
 /** Reads all schedules of a database by name, or only the one with `name`. */
 export async function readSchedules(
   view: ReadView,
@@ -115,10 +108,6 @@ export async function readSchedules(
     start,
     end: name === undefined ? scheduleCountKey(slot) : `${start}\0`,
   });
-  try {
-    const records = await scan.next({ countMax: schedulesMax, bytesMax: Infinity });
-    return records.map(({ key, record }) => decodeSchedule(key, record));
-  } finally {
-    await scan.close();
-  }
+  const records = await firstPageOf(scan, { countMax: schedulesMax, bytesMax: Infinity });
+  return records.map(({ key, record }) => decodeSchedule(key, record));
 }
