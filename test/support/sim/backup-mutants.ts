@@ -108,8 +108,8 @@ export const backupMutants: readonly SimMutant[] = [
   {
     rule: 'replace: a write goes to the replaced data',
     file: 'storage/kv/executor',
-    find: `executeAtomic(resolved,`,
-    replace: `executeAtomic(command,`,
+    find: `const commitAt = { slot,`,
+    replace: `const commitAt = { slot: command.database,`,
     seedsMax: 220,
   },
   {
