@@ -7,15 +7,15 @@ type Row = Readonly<Record<NodeKind, boolean>>;
 /** The scheduler gives no step to a task that the node does not run. */
 // prettier-ignore
 const tasks = {
-  // A salvage removes nothing, and a sweep could not get past a damaged record.
-  expiry:            { member: true, replica: true, embedded: true, salvaged: false },
-  sessions:          { member: true, replica: true, embedded: true, salvaged: false },
-  queue_timers:      { member: true, replica: true, embedded: true, salvaged: false },
-  dropped_databases: { member: true, replica: true, embedded: true, salvaged: false },
-  blobs:             { member: true, replica: true, embedded: true, salvaged: false },
-  ranges:            { member: true, replica: true, embedded: true, salvaged: false },
-  indexes:           { member: true, replica: true, embedded: true, salvaged: false },
-  quotas:            { member: true, replica: true, embedded: true, salvaged: false },
+  // These eight act only where the leader job `sweeps` runs. Elsewhere their steps only find the backlogs to report.
+  expiry:            { member: true, replica: true, embedded: true, salvaged: true },
+  sessions:          { member: true, replica: true, embedded: true, salvaged: true },
+  queue_timers:      { member: true, replica: true, embedded: true, salvaged: true },
+  dropped_databases: { member: true, replica: true, embedded: true, salvaged: true },
+  blobs:             { member: true, replica: true, embedded: true, salvaged: true },
+  ranges:            { member: true, replica: true, embedded: true, salvaged: true },
+  indexes:           { member: true, replica: true, embedded: true, salvaged: true },
+  quotas:            { member: true, replica: true, embedded: true, salvaged: true },
   usage:             { member: true, replica: true, embedded: true, salvaged: true },
   directory:         { member: true, replica: true, embedded: true, salvaged: true },
   moves:             { member: true, replica: true, embedded: true, salvaged: false },
@@ -31,6 +31,7 @@ const tasks = {
 // prettier-ignore
 const leaderJobs = {
   versions: { member: true, replica: true, embedded: true, salvaged: true },
+  // A salvage removes nothing, and a sweep could not get past a damaged record.
   sweeps:   { member: true, replica: true, embedded: true, salvaged: false },
   replicas: { member: true, replica: true, embedded: true, salvaged: true },
   regions:  { member: true, replica: true, embedded: true, salvaged: true },
