@@ -54,7 +54,7 @@ async function costsAmong(count: number) {
   const reads = { streamDelayMs: () => 0 };
   const waiters = new WaitQueue({ clock, reads, catalog: () => catalog, onTurn: () => undefined });
   for (let database = 1; database <= count; database += 1) {
-    waiters.join(database, 0);
+    waiters.join({ database }, 0);
     watchedKeys.watch(database, [key('a')], () => undefined);
     watchedRanges.watch({ ...rangeOf('a'), slot: database }, () => undefined);
   }
