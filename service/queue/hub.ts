@@ -136,7 +136,7 @@ export class QueueHub {
   }
 
   consumerCountOf(database: DatabaseNumber): number {
-    return this.#consumerShares.heldBy(database, undefined);
+    return this.#byDatabase.of(database).size;
   }
 
   get databases(): Iterable<number> {

@@ -337,3 +337,8 @@ test('a message whose record is damaged reaches its consumer after the repair', 
   await repair;
   expect(consumer.next()?.key).toBe(keys[0]);
 });
+
+test('the consumers of a replaced database count for that database, not for its slot', () => {
+  hub.begin({ ...options, slot: 7 });
+  expect([hub.consumerCountOf(3), hub.consumerCountOf(7)]).toEqual([1, 0]);
+});
