@@ -1,5 +1,6 @@
 /** Counts what the idioms cost in a source tree, which may be that of a release. */
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -30,6 +31,10 @@ const withoutOptimizers = ['--no-opt', '--no-maglev'];
 
 /** Counts in a process of its own, which has manual timers and V8's coverage. */
 export async function countCosts(root = thisTree): Promise<CostsOf> {
+  // Releases up to 0.5.0 have the first path.
+  const memoryNode = existsSync(join(root, 'node/memory.ts'))
+    ? './node/memory.ts'
+    : './node/embedded/memory.ts';
   const [program, clients, node] = await Promise.all([
     bundle(import.meta.dirname, "import './count-main.ts'"),
     bundle(
@@ -38,7 +43,7 @@ export async function countCosts(root = thisTree): Promise<CostsOf> {
       // So the main client gets its embedded node from the count.
       ['../node/index.ts'],
     ),
-    bundle(root, "export { openMemoryNode } from './node/memory.ts'"),
+    bundle(root, `export { openMemoryNode } from '${memoryNode}'`),
   ]);
   const bundles: Bundles = { root, clients, node };
   const counting = promisify(execFile)(process.execPath, [...withoutOptimizers, '-'], { env: {} });
