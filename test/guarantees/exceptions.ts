@@ -1,4 +1,4 @@
-/** Reads the manual's table of exceptions. The suite allows nothing else. */
+/** Reads the manual's list of exceptions. The suite allows nothing else. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { excusable, type Breach } from './checkers.ts';
@@ -11,7 +11,7 @@ export type Situation = Cell & { readonly round: Round; readonly hasNewLeader: b
 const losesNode = ({ route, round }: Situation): boolean =>
   route !== 'nginx' && isHit(route, round);
 
-/** The meaning of each phrase in the column "When". */
+/** The meaning of each phrase that says when an exception applies. */
 const conditions = {
   always: () => true,
   'its node is down': losesNode,
@@ -26,12 +26,17 @@ const conditions = {
   'the database moves': (it) => it.round.event === 'move',
 } satisfies Record<string, (situation: Situation) => boolean>;
 
-/** Throws at a term that the suite does not know. */
+/**
+ * Each item of the list ends with the suite's terms: `<!-- clients | when | guarantees | breaches -->`.
+ * Throws at an item without them, and at a term that the suite does not know.
+ */
 export function parseExceptions(page: string) {
   const section = page.split(/^## /m).find((text) => text.startsWith('Exceptions')) ?? '';
-  const rows = section.split('\n').filter((line) => line.startsWith('|'));
-  return rows.slice(2).map((row) => {
-    const [, who, when, what, how] = row.split('|');
+  const items = section.split(/^- /m).slice(1);
+  return items.map((item) => {
+    const terms = /\S <!-- (.+?) -->/.exec(item)?.[1];
+    if (terms === undefined) throw new Error(`"${item.trim()}" needs a sentence and a comment`);
+    const [who, when, what, how] = terms.split('|');
     return {
       clients: termsOf(who, clients),
       conditions: termsOf(when, Object.keys(conditions) as (keyof typeof conditions)[]),
@@ -49,9 +54,11 @@ function termsOf<Term extends string>(text: string | undefined, known: readonly 
   });
 }
 
-const exceptions = parseExceptions(
-  readFileSync(join(import.meta.dirname, '../../docs/guide/guarantees.md'), 'utf8'),
+export const page = readFileSync(
+  join(import.meta.dirname, '../../docs/guide/guarantees.md'),
+  'utf8',
 );
+const exceptions = parseExceptions(page);
 
 export function isExcused(
   situation: Situation,

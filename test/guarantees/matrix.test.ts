@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { shareOf } from '../support/share.ts';
 import { excusable } from './checkers.ts';
-import { guaranteesOf, isExcused, parseExceptions } from './exceptions.ts';
+import { guaranteesOf, isExcused, page, parseExceptions } from './exceptions.ts';
 import { cells, clients, events, guarantees, isHit, rounds, routes } from './matrix.ts';
 
 const situations = rounds.flatMap((round) =>
@@ -68,8 +68,16 @@ test.each([
 );
 
 test.each([
-  ['| Deno | at night | write | may be applied twice |', '"at night" is none of'],
-  ['| Deno | always | write | is lost |', '"is lost" is none of'],
-])('the table cannot have the row %s', (row, message) => {
-  expect(() => parseExceptions(`## Exceptions\n| head |\n| --- |\n${row}`)).toThrow(message);
+  ['A. <!-- Deno | at night | write | may be applied twice -->', '"at night" is none of'],
+  ['A. <!-- Deno | always | write | is lost -->', '"is lost" is none of'],
+  ['A write is lost.', 'needs a sentence and a comment'],
+  ['<!-- Deno | always | write | may be applied twice -->', 'needs a sentence and a comment'],
+])('the list cannot have the item %s', (item, message) => {
+  expect(() => parseExceptions(`## Exceptions\n- ${item}`)).toThrow(message);
+});
+
+test('the page promises each guarantee that the suite checks, and no other', () => {
+  const [promises = ''] = page.split(/^## /m);
+  const named = promises.match(/(?<=<!-- ).+?(?= -->)/g)?.flatMap((names) => names.split(', '));
+  expect(named?.toSorted()).toEqual(guarantees.toSorted());
 });
