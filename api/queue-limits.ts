@@ -1,4 +1,4 @@
-/** The queue limits that a client can reach. See also docs/guide/watch-queues.md. */
+/** The queue limits that a client can reach. See also docs/guide/queues.md. */
 import { electionHoldMs, streamSilenceMsMax } from './limits.ts';
 
 /** Messages plus mutations in one atomic write; also acknowledgements in one write or settle request. */

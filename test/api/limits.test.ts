@@ -110,7 +110,7 @@ test('every number in a column of limits names its constant', () => {
 
 test('the guide has the default backoff schedule', () => {
   const schedule = queue.defaultBackoffMs.join(', ').replace(/, (\d+)$/, ' and $1 ms');
-  expect(read('guide/watch-queues.md')).toContain(schedule);
+  expect(read('guide/queues.md')).toContain(schedule);
 });
 
 test('the limits are consistent with each other', () => {

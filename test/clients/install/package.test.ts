@@ -248,8 +248,10 @@ test("the compile cache is in the user's own cache directory, or off without one
   expect(await cacheWith('HOME=/proc')).toBe('');
 });
 
-test('the programs in docs/guide/client.md run', async () => {
-  const page = readFileSync(join(root, 'docs/guide/client.md'), 'utf8');
+test('the programs in docs/guide/client.md and data.md run', async () => {
+  const page = ['client.md', 'data.md']
+    .map((name) => readFileSync(join(root, 'docs/guide', name), 'utf8'))
+    .join('');
   const blocks = [...page.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
   const all = blocks
     .join('\n')
@@ -258,14 +260,20 @@ test('the programs in docs/guide/client.md run', async () => {
   writeFileSync(join(project, 'page.js'), all);
   const output = await run(process.execPath, ['page.js']);
   expect(blocks.length).toBeGreaterThan(8);
-  expect(output.split('\n').slice(1, 8)).toEqual([
-    'true',
-    "ada { name: 'Ada', admin: true }",
-    '2n',
+  expect(output.trim().split('\n')).toEqual([
+    "{ name: 'Ada' }",
     'buy',
+    'true',
+    "[ 'orders', 44 ] { total: 44 }",
+    "[ 'orders', 45 ] { total: 45 }",
+    '45',
+    '20',
+    '20',
+    '5',
     '[ { value: -2, expireAt: null }, { value: 2, expireAt: null } ]',
     '[ 1 ]',
-    '1',
+    expect.stringMatching(/^\d{13}$/),
+    '1000000',
   ]);
 });
 

@@ -49,12 +49,16 @@ beforeAll(async () => {
 });
 afterAll(async () => await cluster.close());
 
-test('the guide shows every recipe, with types', () => {
+test('the guide links to every recipe, and shows the code of those in its headings', () => {
   const folder = join(root, 'examples/recipes');
   const page = readFileSync(join(root, 'docs/guide/recipes.md'), 'utf8');
+  expect(page.match(/(?<=examples\/recipes\/)[\w.-]+/g)?.toSorted()).toEqual(
+    readdirSync(folder).toSorted(),
+  );
   const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code = '']) => code);
-  const files = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
-  expect(new Set(shown.map(stripTypes))).toEqual(new Set(files.map(stripTypes)));
+  const headed = page.match(/(?<=^## .*examples\/recipes\/)[\w.-]+/gm) ?? [];
+  const files = headed.map((file) => readFileSync(join(folder, file), 'utf8'));
+  expect(shown.map(stripTypes)).toEqual(files.map(stripTypes));
 });
 
 describe.each([
@@ -313,7 +317,8 @@ test("a preview's token opens a separate copy, until that is dropped", async () 
     token: run(copy).trim().split('\n').at(-1) ?? '',
   });
   expect(await findUser(preview, 'ada@example.com')).toMatchObject({ id: 1 });
-  expect(await preview.queue('webhooks').purge()).toBe(1);
+  expect(await preview.queue('webhooks').length()).toBe(0);
+  expect(await shop.queue('webhooks').length()).toBe(1);
   await preview.delete(['users', 1]);
   run(drop);
   await expect(preview.get(['users', 1])).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
