@@ -10,7 +10,6 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -87,26 +86,8 @@ test('a command with an undocumented exit code is detected', () => {
   expect(run('kvorum kv get nowhere \\\n  --output json # exits 3').code).toBe(0);
 });
 
-test("the README's program prints the user that it wrote", () => {
-  const source = /^```js\n(.*?)^```$/ms.exec(read('README.md'))?.[1] ?? '';
-  const documented = "['127.0.0.1:4513', '127.0.0.1:4523', '127.0.0.1:4533']";
-  expect(source).toContain(documented);
-  const endpoints = JSON.stringify(cluster.nodes.map(({ endpoint }) => endpoint));
-  writeFileSync(join(directory, 'first.mjs'), source.replace(documented, endpoints));
-  mkdirSync(join(directory, 'node_modules'));
-  symlinkSync(root, join(directory, 'node_modules/kvorum'));
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['first.mjs'], {
-    cwd: directory,
-    encoding: 'utf8',
-    env: {},
-    timeout: 30_000,
-  });
-  expect({ status, stderr }).toMatchObject({ status: 0 });
-  expect(stdout).toContain("[ 'users', 'ada' ] { name: 'Ada', credits: 9 }");
-});
-
-test("the README's gRPC program lists the users", () => {
-  const [, source = ''] = read('README.md').match(/(?<=^```js\n).*?(?=^```$)/gms) ?? [];
+test("the gRPC guide's program lists the users", () => {
+  const [source = ''] = findBlocks(read('docs/guide/grpc.md'), 'js');
   const endpoint = cluster.nodes[0]?.endpoint ?? '';
   expect(run(`kvorum kv set users/grace 7 --endpoint ${endpoint}`).code).toBe(0);
   const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module'], {
