@@ -38,7 +38,7 @@ export function keepingBuffers(codec: ValueCodec): ValueCodec {
   };
 }
 
-/** Their order is part of the stored format. */
+/** Their order, breadth first, is part of the stored format. */
 function arraysIn(value: unknown): readonly Uint8Array[] {
   return [...objectsIn(value)].filter((item) => isBytes(item));
 }

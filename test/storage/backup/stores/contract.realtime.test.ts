@@ -1,4 +1,19 @@
-/** The contract of `Store`, against each kind of store. docs/internals/backup-format.md names the sources of their habits. */
+/**
+ * The contract of `Store`, against each kind of store. The models have these habits:
+ *
+ * - A file is written once, in order: https://github.com/rclone/rclone/blob/master/vfs/vfs.md, `--vfs-cache-mode off`.
+ *   So an attempt keeps one descriptor. It writes a byte over itself before continuing a file, and else begins a new file.
+ * - At the quota even an empty upload fails, so removing an upload needs no write:
+ *   https://github.com/minio/minio/blob/master/cmd/bucket-quota.go and api-errors.go.
+ * - At the storage cap an upload fails with 403, which only the message tells from a denial: reports of Backblaze's users.
+ * - The delete of a missing object gives 404 in Google Cloud Storage: https://github.com/apache/opendal/pull/2941.
+ * - A name takes one write a second: https://developers.cloudflare.com/r2/platform/limits and
+ *   https://cloud.google.com/storage/quotas.
+ * - Parts have 5 MiB to 5 GiB, and an upload has at most 10,000: the same quotas, and
+ *   https://developers.cloudflare.com/r2/objects/upload-objects. So parts have one size, from 8 to 200 MiB.
+ * - With versions, a delete only adds a marker: S3's reference of `DeleteObject`, and
+ *   https://www.backblaze.com/apidocs/s3-put-lifecycle-configuration.
+ */
 import { rmSync, truncateSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { only } from '../../../../storage/backup/format/byte-reader.ts';
