@@ -1,6 +1,7 @@
 /**
  * Peer credentials, and the connections that rely on them. Nodes authenticate with the TLS 1.3 of Node.js, using either
- * a pre-shared key derived from a cluster secret, or mutual certificates.
+ * a pre-shared key derived from a cluster secret with HKDF-SHA-256, or mutual certificates. An ephemeral key exchange
+ * gives forward secrecy.
  */
 import { constants, hkdfSync, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
