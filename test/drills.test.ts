@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findBlocks, readSections, toLines } from './support/manual.ts';
 
-const pages = ['runbook.md', 'groups.md', 'backup.md', 'recover.md', 'deploy.md'];
+const pages = ['runbook.md', 'groups.md', 'backup.md', 'recover.md', 'security.md', 'deploy.md'];
 const forcingCommand =
   /--force|--take-copy|--empty|--replace|backup restore|db replace|group reconnect|cluster (?:recover|replace)|reset-admin|\b(?:rm|mv|cp -a) /;
 const forcingWords =
@@ -12,7 +12,7 @@ const forcingWords =
 
 /** Sections of the runbook that have such words and no commands to run, each with the drill that covers it. */
 const coveredBy: Readonly<Record<string, string>> = {
-  'runbook.md#a-group-is-not-connected': 'backup.md#restore-groups',
+  'runbook.md#replace-a-dead-host': 'runbook.md#replace-a-dead-node',
 };
 
 /** Returns the sections that lack a drill. A link in the prose leaves the procedure to the section that it names. */

@@ -53,7 +53,7 @@ test('three groups, one of them idle, are restored to one moment on new machines
     variables[`${name}_DATA`] = group.node('n1').dataDirectory;
     variables[`${name}_PEER`] = group.node('n1').peerAddress;
   }
-  await drill('runbook.md#all-groups-are-lost', async (run) => {
+  await drill('groups.md#all-groups-are-lost', async (run) => {
     const first = g1.node('n1');
     expect((await run(first, variables)).match(/\(group g\d/g)).toHaveLength(3);
     expect(await run(first, variables)).not.toMatch(/warning: the backup of group g[13]/);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
 import { TestCluster } from '../../support/cluster/cluster-process.ts';
+import { runKvorum } from '../../support/cluster/command.ts';
 import { expectData, readData, writeData } from '../../support/cluster/drill-data.ts';
 import { startBackup, waitForBackup } from '../../support/cluster/drill-steps.ts';
 import { drill } from '../../support/cluster/drill.ts';
@@ -21,21 +22,22 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   const saved = await readData(node);
   const at = new Date().toISOString();
   let later = saved;
-  await drill('backup.md#undo-a-mistake', async (run) => {
-    await run(node);
-    await expect(expectData(node, saved)).rejects.toThrow('orders');
-    for (let block = 0; block < 3; block++) await run(node);
-    await expectData(node, saved);
-
+  const file = join(cluster.group('g1').directory, 'today.kvbackup');
+  await runKvorum(['backup', 'save', file, '--endpoint', node.endpoint]);
+  await drill('backup.md#replace-a-database', async (run) => {
     await writeData(node, 'shop', 'mistake');
-    later = await readData(node);
+    const later = await readData(node);
     await waitForBackup(node);
     await run(node, { 's3://backups/kv': backups, '14:03': at });
-    return [node, { ...saved, 'shop-old': later['shop'] }];
-  });
-  await drill('backup.md#replace-a-database', async (run) => {
+    await expectData(node, { ...saved, 'shop-old': later['shop'] });
     await run(node);
-    return [node, { ...later, 'shop-old-2': saved['shop'] }];
+    const undone = { ...later, 'shop-old-2': saved['shop'] };
+    await expectData(node, undone);
+
+    await runKvorum(['kv', 'delete', '--prefix', 'orders/', '--yes', '--endpoint', node.endpoint]);
+    await expect(expectData(node, undone)).rejects.toThrow('orders');
+    await run(node);
+    return [node, undone];
   });
 
   await using machines = await TestCluster.prepare(2);
@@ -43,13 +45,42 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   await node.kill();
   await drill('backup.md#start-a-new-cluster', async (run) => {
     const values = {
-      'before-cleanup': join(cluster.group('g1').directory, 'before-cleanup'),
+      'today.kvbackup': file,
       'restored/n1': n1.dataDirectory,
       '10.0.0.1:4514': n1.peerAddress,
       '10.0.0.2:4514': n2.peerAddress,
     };
-    for (const host of [n1, n1, n2]) await run(host, values);
+    for (const host of [n1, n2]) await run(host, values);
     return [n2, saved];
+  });
+});
+
+test('a deleted prefix comes back, and later writes stay', async () => {
+  await using cluster = await GroupCluster.start(1);
+  const node = cluster.node('g1');
+  const backups = await startBackup(node);
+  await cluster.createDatabase('shop');
+  await writeData(node, 'shop', 'first');
+  await using kv = await openKv({ endpoints: [node.endpoint], database: 'shop' });
+  const invoice = Buffer.alloc(900_000, 'invoice');
+  await kv.set(['orders', 1], 'paid', { expireIn: 86_400_000 });
+  await kv.set(['orders', 2], 'open');
+  await kv.setBlob(['orders', 3], invoice);
+  const { expireAt } = await kv.get(['orders', 1], { withExpiry: true });
+  const at = new Date().toISOString();
+
+  await kv.deleteRange({ prefix: ['orders'] });
+  await kv.set(['orders', 2], 'shipped');
+  await writeData(node, 'shop', 'later');
+  const later = await readData(node);
+  await waitForBackup(node);
+  await drill('backup.md#undo-the-deletion-of-a-prefix', async (run) => {
+    await run(node, { 's3://backups/kv': backups, '14:03': at });
+    const first = await kv.get(['orders', 1], { withExpiry: true });
+    expect(first).toMatchObject({ value: 'paid', expireAt });
+    expect(invoice.equals((await kv.getBlob(['orders', 3])).value ?? Buffer.alloc(0))).toBe(true);
+    for (const id of [1, 3]) await kv.delete(['orders', id]);
+    return [node, later];
   });
 });
 

@@ -59,7 +59,7 @@ test.each([
     const nodeOptions = isFirst ? [] : ['--group=g2', `--first-group=${g1.peerAddress}`];
     await using machines = await TestCluster.prepare(2, { nodeOptions });
     const [restored, practice] = [machines.node('n1'), machines.node('n2')];
-    await drill('backup.md#restore-groups', async (run) => {
+    await drill('groups.md#restore-a-group', async (run) => {
       await run(restored, {
         KVORUM_ENDPOINT: (isFirst ? restored : g1).endpoint,
         's3://backups/kv': repository,
@@ -82,7 +82,7 @@ test.each([
       });
       return [{ endpoint: practice.endpoint, only: database }, { [database]: newest[database] }];
     });
-    await drill('runbook.md#go-back-to-a-replaced-group', async (run) => {
+    await drill('groups.md#go-back-to-a-replaced-group', async (run) => {
       await restored.kill();
       await cluster.restart(group);
       await run(g1, { 'g2=db4.internal:4514': isFirst ? '' : `g2=${g2.peerAddress}` });
@@ -116,20 +116,19 @@ test('a group is recovered, is given up, and returns with a copy that is newer',
     await run(g1, { g3: 'g1' });
     return [g1, { ...older, other: undefined }];
   });
-  await drill('runbook.md#undo-the-removal-of-a-group', async (run) => {
+  await drill('groups.md#undo-the-removal-of-a-group', async (run) => {
     await cluster.restart('g2');
     expect(await run(g1, { 'db4.internal:4514': g2.peerAddress })).toMatch(/^g2 .*\bactive\b/m);
     return [g2, older];
   });
   await waitForFinding(g1, 'COPY_SET_ASIDE');
-  await drill('runbook.md#a-copy-is-set-aside', async (run) => {
-    await run(g1);
-    return [g1, older];
-  });
   await drill('groups.md#copies-that-are-set-aside', async (run) => {
     expect(await run(g1)).toContain('g2 keeps a copy of shop');
-    return [g1, newer];
+    return [g1, older];
   });
+  const takeCopyAgain = ['db', 'move', 'shop', '--to', 'g2', '--take-copy', '--yes'];
+  await runKvorum([...takeCopyAgain, '--endpoint', g1.endpoint]);
+  await expectData(g1, newer);
 
   await cluster.createDatabase('exported', 'g1');
   const file = join(cluster.group('g1').directory, 'shop-g2.ndjson');
@@ -166,7 +165,7 @@ test('a database comes back from the backup after a drop, and after the loss of 
   await cluster.move('shop', 'g1');
   await writeData(g2, 'other', 'first');
   await runKvorum(['db', 'quota', 'other', '--size', '1GiB', '--endpoint', g1.endpoint]);
-  await drill('runbook.md#a-database-has-no-group', async (run) => {
+  await drill('groups.md#a-database-has-no-group', async (run) => {
     const expected = await readData(g1);
     await waitForBackup(g2, 'other');
     await loseDisk(g2);
@@ -202,7 +201,7 @@ test('a stale g1 reconnects, and loses only its own later writes', async () => {
   await loseDisk(g1, copy);
   await cluster.restart('g1');
   await waitForFinding(g1, 'GROUP_STALE');
-  await drill('runbook.md#a-group-is-stale', async (run) => {
+  await drill('groups.md#g1-is-stale', async (run) => {
     expect(await run(g1)).not.toContain('#a-group-is-stale');
     return [g1, expected];
   });
@@ -250,7 +249,7 @@ test('a database that is sealed for a lost group returns to its source', async (
   await runKvorum(['db', 'move', 'shop', '--to', 'g2', '--no-wait', '--endpoint', g1.endpoint]);
   await waitFor('the seal', () => !g2.isRunning, 60_000);
   expect(await hasSealed(g1)).toBe(true);
-  await drill('runbook.md#a-move-is-stuck', async (run) => {
+  await drill('groups.md#the-destination-of-a-move-is-lost', async (run) => {
     await run(g1);
     return [g1, expected];
   });

@@ -63,7 +63,7 @@ test('a cluster loses a voter, then its majority, and then its admin token', asy
     '--endpoint',
     endpoint,
   ]);
-  await drill('recover.md#a-lost-admin-token', async (run) => {
+  await drill('security.md#reset-the-admin-token', async (run) => {
     const output = await run(n4, { '/etc/kvorum/kvorum.yaml': config });
     return [{ endpoint, token: /^\S{43}$/m.exec(output)?.[0] }, expected];
   });
