@@ -82,7 +82,7 @@ export function featuresOfIssuer({ keys, rules }: Pick<Issuer, 'keys' | 'rules'>
   return ['issuers', rules !== undefined && 'claimRules', isLarge && 'largeKeySets'];
 }
 
-/** Whoever could alter the response could sign in as any user. */
+/** An attacker who alters the response can sign in as any user. */
 export function validateKeysUrl(text: string): string | undefined {
   const url = isText(text) && URL.canParse(text) ? new URL(text) : undefined;
   const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(url?.hostname ?? '');
