@@ -67,7 +67,17 @@ for (const path of new Set([...webTypes, ...withImports(['client/deno-kv.d.ts'])
 for (const path of [...webTypes, ...webEntryPoints.map(({ cjsTypes }) => cjsTypes)])
   await cp(join(dist, path), join(dist, 'web/types', path));
 await cp(join(root, 'LICENSE'), join(dist, 'web/LICENSE'));
-await cp(join(root, 'docs/guide/web.md'), join(dist, 'web/README.md'));
+write(
+  'web/README.md',
+  '# kvorum-web\n',
+  'The client of Kvorum for browsers, workers and serverless functions. It needs only `fetch`.\n',
+  '```js',
+  `import { openKv } from ${JSON.stringify('kvorum-web')};\n`,
+  "const kv = await openKv({ endpoints: ['https://kv.example/shop'], token });",
+  "await kv.set(['users', 'ada'], { name: 'Ada' });",
+  '```\n',
+  'The manual is the folder `docs/` of Kvorum: begin with `guide/web.md` and `guide/react.md`.',
+);
 const { version, license, exports, peerDependenciesMeta } = manifest;
 const { '@types/node': _, ...peerDependencies } = manifest.peerDependencies;
 const subpaths = [lazyName, ...webEntryPoints.map(({ name }) => name)]
