@@ -43,11 +43,11 @@ function rowsOf(table: string) {
 }
 
 function tableOf(table: string, columns: Record<string, (error: KvorumError) => unknown>): string {
-  const heading = ['Code', ...Object.keys(columns), 'Cause and remedy'];
+  const heading = ['Code', 'Cause and remedy', ...Object.keys(columns)];
   const rows = rowsOf(table).map(({ code, text, errors }) => [
     `\`${code}\``,
-    ...Object.values(columns).map((cell) => [...new Set(errors.map(cell))].join(' or ')),
     text,
+    ...Object.values(columns).map((cell) => [...new Set(errors.map(cell))].join(' or ')),
   ]);
   return [heading, heading.map(() => '---'), ...rows]
     .map((row) => `| ${row.join(' | ')} |`)
