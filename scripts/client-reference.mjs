@@ -39,29 +39,25 @@ function describe(item) {
     .replaceAll(/docs\/reference\/(\w+\.md)/g, '[$1]($1)');
 }
 
-/** Returns a line of links to those of our types that occur in `types`. */
-function linksTo(types, from) {
-  const links = new Set();
+/** Gives a section to each of our types that occurs in `types`. */
+function mention(types, from) {
   const visitor = typedoc.makeRecursiveVisitor({
     reference({ reflection: target }) {
-      if (!target?.kindOf([Kind.Class, Kind.TypeAlias, Kind.Interface]) || target === from) return;
-      if (!placed.has(target)) placed.set(target, moduleOf(from));
-      const page = pageOf(target) === pageOf(from) ? '' : pageOf(target);
-      links.add(`[${target.name}](${page}#${target.name.toLowerCase()})`);
+      const isOurs = target?.kindOf([Kind.Class, Kind.TypeAlias, Kind.Interface]);
+      if (isOurs && !placed.has(target)) placed.set(target, moduleOf(from));
     },
     reflection({ declaration: { children = [], signatures = [] } }) {
       for (const type of [...children, ...signatures].flatMap(typesOf)) type?.visit(visitor);
     },
   });
   for (const type of types) type?.visit(visitor);
-  return links.size === 0 ? [] : [`Types: ${[...links].join(', ')}.`];
 }
 
 function typesOf({ parameters = [], type }) {
   return [...parameters.map((parameter) => parameter.type), type];
 }
 
-/** Returns all fields of an object type, so that one table has every option. Returns undefined for other types. */
+/** Returns all fields of an object type, so that one section names every option. Returns undefined for other types. */
 function fieldsOf(type) {
   if (type.type === 'reflection') return type.declaration.children;
   if (type.type === 'intersection') {
@@ -82,15 +78,44 @@ function fieldsOfAlias(alias) {
   return alias.children ?? fieldsOf(alias.type);
 }
 
-function tableOf(fields) {
+/** The rows of each item's table, each with the name of its field. */
+const tables = new Map();
+
+/** Returns a function that prints the table, because a row may belong in a table that is not yet known. */
+function tableOf(fields, item) {
   const rows = fields.filter(canHaveValue).map((field) => {
-    const { isOptional } = field.flags;
-    const type = cell(String(field.type));
-    return `| \`${field.name}${isOptional ? '?' : ''}\` | \`${type}\` | ${cell(describe(field))} |`;
+    const name = `\`${field.name}${field.flags.isOptional ? '?' : ''}\``;
+    return [`| ${name} | \`${cell(String(field.type))}\` | ${cell(describe(field))} |`, name];
   });
-  return rows.length === 0
-    ? []
-    : [['| Field | Type | Description |', '| --- | --- | --- |', ...rows].join('\n')];
+  tables.set(item, new Map(rows));
+  return () => printTable(item);
+}
+
+/**
+ * A field that several types have is described once: preferably on the main page, in an exported type, and in the most
+ * general type, which has the shortest name and the fewest fields.
+ */
+function homeOf(row) {
+  const order = (a, b) =>
+    (moduleOf(b) === modules[0]) - (moduleOf(a) === modules[0]) ||
+    exported.has(b) - exported.has(a) ||
+    a.name.length - b.name.length ||
+    tables.get(a).size - tables.get(b).size;
+  return [...tables.keys()].filter((item) => tables.get(item).has(row)).toSorted(order)[0];
+}
+
+function printTable(item) {
+  const rows = [...tables.get(item)].map(([row, name]) => ({ row, name, home: homeOf(row) }));
+  const own = rows.filter(({ home }) => home === item).map(({ row }) => row);
+  const others = new Set(rows.map(({ home }) => home).filter((home) => home !== item));
+  const links = [...others].map((other) => {
+    const names = rows.filter(({ home }) => home === other).map(({ name }) => name);
+    const page = pageOf(other) === pageOf(item) ? '' : pageOf(other);
+    return `${names.join(', ')} as in [${other.name}](${page}#${other.name.toLowerCase()})`;
+  });
+  const table = ['| Field | Type | Description |', '| --- | --- | --- |', ...own].join('\n');
+  const shared = `${own.length === 0 ? 'Fields' : 'More fields'}: ${links.join('; ')}.`;
+  return [...(own.length === 0 ? [] : [table]), ...(links.length === 0 ? [] : [shared])];
 }
 
 function signatureOf(name, signature) {
@@ -109,10 +134,10 @@ function signatureOf(name, signature) {
 function functionOf(item, name = item.name) {
   const { signatures } = item;
   const described = signatures.filter(({ comment }, at) => at === 0 || comment !== undefined);
+  mention(signatures.flatMap(typesOf), item);
   return [
     block(signatures.map((signature) => signatureOf(name, signature)).join('\n')),
     ...described.map(describe),
-    ...linksTo(signatures.flatMap(typesOf), item),
   ];
 }
 
@@ -134,11 +159,11 @@ function classOf(item) {
     });
   const names = members.filter((one) => one.kindOf(Kind.Method) && !one.name.startsWith('['));
   const links = names.map(({ name }) => `[${name}](#${(item.name + name).toLowerCase()}-method)`);
+  mention(fields.flatMap(typesOf), item);
   return [
     describe(item),
     ...(links.length > 5 ? [`Methods: ${links.join(', ')}.`] : []),
-    ...tableOf(fields),
-    ...linksTo(fields.flatMap(typesOf), item),
+    tableOf(fields, item),
     ...methods.flat(),
   ];
 }
@@ -152,8 +177,8 @@ function casesOf({ types, elementSummaries = [] }) {
 /** An object type becomes a table. Any other is shown as declared, with a table of the fields that have comments. */
 function aliasOf(item) {
   const fields = fieldsOfAlias(item);
-  if (fields !== undefined)
-    return [describe(item), ...tableOf(fields), ...linksTo(fields.flatMap(typesOf), item)];
+  mention(fields?.flatMap(typesOf) ?? [item.type], item);
+  if (fields !== undefined) return [describe(item), tableOf(fields, item)];
   const within = (type) => type.types?.flatMap(within) ?? type.declaration?.children ?? [];
 
   const line = `type ${item.name}${genericsOf(item)} = ${item.type}`;
@@ -161,8 +186,10 @@ function aliasOf(item) {
     describe(item),
     block(line.length <= 100 ? line : line.replaceAll(/ ([|&] \(?\{)/g, '\n  $1')),
     ...casesOf(item.type),
-    ...tableOf(within(item.type).filter(({ comment }) => comment !== undefined)),
-    ...linksTo([item.type], item),
+    tableOf(
+      within(item.type).filter(({ comment }) => comment !== undefined),
+      item,
+    ),
   ];
 }
 
@@ -180,7 +207,7 @@ for (const item of placed.keys()) {
   const render = renderers.get(item.kind);
   if (render === undefined) throw new Error(`add a renderer for the kind of ${item.name}`);
   const note = exported.has(item) ? [] : ['This name is not exported.'];
-  texts.set(item, [`### ${item.name}`, ...render(item), ...note].join('\n\n'));
+  texts.set(item, [`### ${item.name}`, ...render(item), ...note]);
 }
 
 /** Functions come first, then `Kv`, the other classes, and the types. */
@@ -190,7 +217,8 @@ function sectionOf(module) {
   return [...texts.keys()]
     .filter((item) => moduleOf(item) === module)
     .toSorted((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, 'en'))
-    .map((item) => texts.get(item))
+    .flatMap((item) => texts.get(item))
+    .flatMap((part) => (typeof part === 'function' ? part() : part))
     .join('\n\n');
 }
 

@@ -2,31 +2,14 @@
  * Reads the client's public API with TypeDoc. TypeDoc needs a TypeScript below 7, so this folder has a lock file of
  * its own, which is installed into .tmp/ at the first use.
  */
-import { execSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { installTool } from '../lib/install-tool.mjs';
 
 const root = join(import.meta.dirname, '../..');
 
-/** Returns a function that finds an installed package. */
-function install() {
-  const lock = readFileSync(join(import.meta.dirname, 'package-lock.json'));
-  const folder = join(root, '.tmp/typedoc');
-  const marker = join(folder, 'node_modules', createHash('sha256').update(lock).digest('hex'));
-  if (!existsSync(marker)) {
-    for (const name of ['package.json', 'package-lock.json'])
-      cpSync(join(import.meta.dirname, name), join(folder, name));
-    // On Windows, only a shell can start npm.
-    execSync('npm ci --ignore-scripts --no-audit --prefix .', { cwd: folder });
-    writeFileSync(marker, '');
-  }
-  return createRequire(join(folder, 'package.json')).resolve;
-}
-
-const resolve = install();
+const { resolve } = createRequire(join(installTool('typedoc'), 'package.json'));
 export const typedoc = await import(pathToFileURL(resolve('typedoc')).href);
 
 /** The compiler expands the names in a type such as `KvReadOptions & …`. The type as written is easier to read. */
