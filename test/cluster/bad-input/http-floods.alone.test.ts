@@ -24,6 +24,11 @@ const clientThreads = Number(process.env['KVORUM_CLIENT_THREADS'] ?? 0);
  * thread has a heap of its own, with its own garbage.
  */
 const memoryBytesMax = (512 + 128 * clientThreads) * mebibyte;
+/**
+ * Without a limit, the heap may grow to three times its live size, so the node's size depends on when V8 happens to
+ * collect. A node that retains more than this limit crashes.
+ */
+const heapLimit = '--max-old-space-size=256';
 /** A well-behaved client may wait this long, or for this share of a flood: its turn in the queue depends on the CPU. */
 const waitMsMax = 5000;
 const waitShareMax = 1 / 3;
@@ -31,7 +36,7 @@ const waitShareMax = 1 / 3;
 let target: BadHttpTarget;
 let memoryBefore: number;
 beforeAll(async () => {
-  target = await BadHttpTarget.start();
+  target = await BadHttpTarget.start([heapLimit]);
   await target.requireServing();
   memoryBefore = await target.memoryBytes();
 });

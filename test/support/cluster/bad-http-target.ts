@@ -38,8 +38,8 @@ export class BadHttpTarget {
   #session: ClientHttp2Session | undefined;
   #count = 0;
 
-  static async start(): Promise<BadHttpTarget> {
-    const cluster = await TestCluster.start(1);
+  static async start(nodeArgs: readonly string[] = []): Promise<BadHttpTarget> {
+    const cluster = await TestCluster.start(1, { nodeArgs });
     const node = await cluster.waitForLeader();
     const admin = new AdminClient(
       { endpoints: [node.endpoint], timeoutMs: 10_000 },

@@ -202,6 +202,8 @@ export type ClusterOptions = {
   readonly token?: string;
   /** Extra flags of each node. */
   readonly nodeOptions?: readonly string[];
+  /** Options of Node.js itself, for the first start of each node. */
+  readonly nodeArgs?: readonly string[];
   /** The self-signed certificate of all nodes, and its key. Absent: clear text. */
   readonly tls?: { readonly certificate: string; readonly key: string };
   /** All nodes use the same HTTP port, on 127.0.0.1, 127.0.0.2 and so on, like machines behind one DNS name. */
@@ -278,7 +280,7 @@ export class TestCluster {
   static async start(count = 3, options: ClusterOptions = {}): Promise<TestCluster> {
     const cluster = await TestCluster.prepare(count, options);
     try {
-      for (const node of cluster.nodes) node.start();
+      for (const node of cluster.nodes) node.start(options.nodeArgs);
       await cluster.waitForLeader(startMsMax);
       // A majority elects the leader, while another node may still be starting.
       for (const node of cluster.nodes) await cluster.waitForCatchUp(node, startMsMax);
