@@ -1,0 +1,55 @@
+/** The settings of VitePress. `scripts/site.mjs` copies this file beside the staged pages. */
+import { readFileSync } from 'node:fs';
+import { slug } from 'github-slugger';
+
+/** Each heading of the index is a group, with the links that begin the items of its list. */
+function sidebarOf(index) {
+  return index
+    .split(/^## /m)
+    .slice(1)
+    .map((section) => ({
+      text: section.slice(0, section.indexOf('\n')),
+      collapsed: true,
+      items: [...section.matchAll(/^- \[(.+?)\]\(\.\/(.+?)\)/gm)].map(([, text, link]) => ({
+        text,
+        link: `/${link}`,
+      })),
+    }));
+}
+
+/** The search is for users, so it leaves out the pages for maintainers. The index would match every query. */
+const unsearched = /^(?:internals\/|test\/|ARCHITECTURE|CONTRIBUTING|index)/;
+
+export default {
+  title: 'Kvorum',
+  description: 'Deno KV that survives the loss of a machine',
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  // dead-links.mjs reports them.
+  ignoreDeadLinks: true,
+  markdown: {
+    // The headings have the same anchors as on GitHub.
+    anchor: { slugify: (text) => slug(text) },
+    // Otherwise a value in braces at the end of a line or cell becomes an attribute.
+    attrs: { disable: true },
+    languageAlias: { hex: 'text' },
+    config(markdown) {
+      const { rules } = markdown.renderer;
+      const { code_inline: render } = rules;
+      // Otherwise Vue evaluates double braces.
+      rules.code_inline = (...args) => render(...args).replace('<code', '<code v-pre');
+    },
+  },
+  vite: { build: { chunkSizeWarningLimit: Infinity } },
+  themeConfig: {
+    sidebar: sidebarOf(readFileSync(new URL('../index.md', import.meta.url), 'utf8')),
+    outline: [2, 3],
+    search: {
+      provider: 'local',
+      options: {
+        detailedView: true,
+        _render: (text, env, markdown) =>
+          unsearched.test(env.relativePath) ? '' : markdown.render(text, env),
+      },
+    },
+  },
+};
