@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Returns a line for each link to a missing page, file or heading.
+ * Returns a line for each link to a missing page, file or heading. A link of the sidebar, which every page has, gets one line.
  * @param {string} site
  * @returns {string[]}
  */
@@ -13,7 +13,7 @@ export function deadLinks(site) {
       .filter((path) => path.endsWith('.html'))
       .map((path) => [`/${path.replaceAll('\\', '/')}`, readFileSync(join(site, path), 'utf8')]),
   );
-  const dead = new Set();
+  const dead = new Map();
   for (const [page, html] of pages) {
     for (const [, href] of html.matchAll(/<a [^>]*?href="(?![a-z]+:)([^"]*)"/g)) {
       const url = new URL(href, `file://${page}`);
@@ -21,8 +21,9 @@ export function deadLinks(site) {
       const id = decodeURIComponent(url.hash.slice(1));
       const isFound =
         id === '' ? existsSync(join(site, path)) : pages.get(path)?.includes(` id="${id}"`);
-      if (isFound !== true) dead.add(`${page} links to ${href}`);
+      if (isFound !== true)
+        dead.set(href.startsWith('/') ? href : page + href, `${page} links to ${href}`);
     }
   }
-  return [...dead];
+  return [...dead.values()];
 }
