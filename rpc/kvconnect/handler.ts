@@ -1,6 +1,6 @@
 /**
  * KV Connect, the remote protocol of Deno and `@deno/kv`, as one function from request to response; see
- * docs/guide/deno.md. A request is validated in this order: path, method, version, authorization, database, body.
+ * docs/reference/protocol.md. A request is validated in this order: path, method, version, authorization, database, body.
  *
  * The HTTP server limits the number of requests and handles slow readers. If a streamed body throws, the server must
  * abort the response rather than end it. It must always call `return` on the body's iterator, which releases the view

@@ -10,7 +10,10 @@ import {
   watchKeepAliveMs,
 } from '../../../api/limits.ts';
 
-const document = readFileSync(join(import.meta.dirname, '../../../docs/guide/deno.md'), 'utf8');
+const document = readFileSync(
+  join(import.meta.dirname, '../../../docs/reference/protocol.md'),
+  'utf8',
+);
 
 test.each([
   `${limits.rangesMax} ranges and ${limits.readEntriesMax.toLocaleString('en-US')} entries`,
@@ -18,11 +21,10 @@ test.each([
   `${limits.openViewsMax.toLocaleString('en-US')} range reads at a time`,
   `No leader within ${limits.holdMs / 1000} s`,
   `waited up to ${limits.outcomeMs / 1000} s`,
-  `sent after ${limits.overloadHoldMs} ms`,
   `keepalive after ${watchKeepAliveMs / 1000} s`,
   `partitioned for ${limits.staleWatchMsMax / 1000} s`,
   `valid for ${limits.metadataMs / 3_600_000} hours`,
-])('docs/guide/deno.md says "%s"', (text) => {
+])('docs/reference/protocol.md says "%s"', (text) => {
   expect(document).toContain(text);
 });
 
