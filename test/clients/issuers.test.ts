@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
 import { FakeIo } from '../cmd/fake-io.ts';
 import { runCommand } from '../cmd/run-command.ts';
-import { examplesOf } from '../frameworks/examples.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { openIdProvider } from '../support/openid-provider.ts';
 import { makeKey, signClaims } from '../support/signing.ts';
@@ -104,14 +103,11 @@ test('a stream resumes when the settings change', async () => {
   expect((await watch.read()).value?.[0].value).toContain('later');
 });
 
-test("the guide's route exchanges a token for one with the user's boards", async () => {
-  const source = examplesOf('', readFileSync(join(root, 'docs/guide/sign-in.md'), 'utf8'))[
-    '/exchange.ts'
-  ];
+test("the example's route exchanges a token for one with the user's boards", async () => {
+  const source = readFileSync(join(root, 'examples/tokens/exchange.mjs'), 'utf8');
   const outfile = join(cluster.group('g1').directory, 'exchange.mjs');
   const stdin = {
     contents: source.replaceAll('https://id.example', provider.issuer),
-    loader: 'ts',
     resolveDir: root,
   };
   await build({ stdin, outfile, bundle: true, format: 'esm' });

@@ -1,5 +1,5 @@
 /** Signed tokens (U-1) in every front end. g2 owns the database; g1 and g3 relay, g3 with the gRPC library's server. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -12,14 +12,7 @@ import { MutationKind } from '../../protos/gen/kv.ts';
 import { isMissing, run } from '../interop/tools.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { hashOf } from '../support/rpc/catalog-fixture.ts';
-import {
-  alter,
-  encodeToken,
-  guideExample,
-  makeKey,
-  signClaims,
-  signWithSecret,
-} from '../support/signing.ts';
+import { alter, encodeToken, makeKey, signClaims, signWithSecret } from '../support/signing.ts';
 import { key, openClient, openStreams, readInDeno, reads, type Caller } from './front-ends.ts';
 
 const groups = ['g1', 'g2', 'g3'];
@@ -115,11 +108,12 @@ afterAll(async () => {
 });
 
 test.skipIf(lacksPython).each(keys)(
-  "the guide's Python program signs with $stored.algorithm",
+  'the Python example signs with $stored.algorithm',
   async ({ privateKey }) => {
     const file = join(cluster.group('g1').directory, 'key.json');
     writeFileSync(file, privateKey);
-    const { stdout } = await run(python, ['-c', guideExample('python').replace('key.json', file)]);
+    const program = readFileSync(new URL('../../examples/tokens/sign.py', import.meta.url), 'utf8');
+    const { stdout } = await run(python, ['-c', program.replace('key.json', file)]);
     expect(await readsUnlike(value, () => String(stdout).trim())).toEqual([]);
   },
 );

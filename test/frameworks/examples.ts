@@ -53,12 +53,19 @@ function extensionOf(language: string, code: string): string {
   return /@(?:param|type) \{/.test(code) ? 'js' : 'ts';
 }
 
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** Includes the programs in examples/ that the guides tell the reader to copy. */
 export function allExamples(): Record<string, string> {
   const guides = readdirSync(join(root, 'docs/guide')).map((name) => `docs/guide/${name}`);
   // The tutorial's program is plain JavaScript for a first reading, and the tutorial's test runs it.
   const pages = ['README.md', ...guides].filter((page) => /(?<!tutorial)\.md$/.test(page));
   return Object.assign(
-    { 'context.d.ts': context },
-    ...pages.map((page) => examplesOf(page, readFileSync(join(root, page), 'utf8'))),
+    {
+      'context.d.ts': context,
+      'docs/guide/json.md/follow.mjs': read('examples/json/follow.mjs'),
+      'docs/guide/sign-in.md/exchange.mjs': read('examples/tokens/exchange.mjs'),
+    },
+    ...pages.map((page) => examplesOf(page, read(page))),
   );
 }

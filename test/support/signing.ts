@@ -46,19 +46,10 @@ export function alter(token: string, claims: object): string {
   return token.replace(/\..*\./, `${encodeToken('', claims)}.`);
 }
 
-/** Returns the first block in `language` of docs/guide/users.md. */
-export function guideExample(language: string): string {
-  const page = readFileSync(new URL('../../docs/guide/users.md', import.meta.url), 'utf8');
-  return (
-    page
-      .split('```')
-      .find((block) => block.startsWith(`${language}\n`))
-      ?.slice(language.length) ?? ''
-  );
-}
-
-/** Returns the guide's example as a program that prints its token. */
+/** Returns the first example of docs/guide/users.md as a program that prints its token. */
 export function signingProgram(packageName: string): string {
-  const example = guideExample('js').replace('kvorum/', `${packageName}/`);
+  const page = readFileSync(new URL('../../docs/guide/users.md', import.meta.url), 'utf8');
+  const [, block = ''] = /^```js(\n.*?)^```/ms.exec(page) ?? [];
+  const example = block.replace('kvorum/', `${packageName}/`);
   return `const key = ${makeKey('key').privateKey};${example}console.log(token);`;
 }

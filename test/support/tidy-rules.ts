@@ -180,6 +180,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   'examples/game': [],
   'examples/grpc': [],
   'examples/guestbook': [],
+  'examples/tokens': [],
   scripts: anything,
   test: anything,
   '.': [],
@@ -211,6 +212,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   'examples/game': ['kvorum'],
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
   'examples/guestbook': ['@hono/node-server', 'hono'],
+  'examples/tokens': ['jose', 'kvorum'],
   scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'pg', 'protobufjs', 'tar', 'valibot'],
   // knip checks that these are declared and used.
   test: anything,
@@ -251,6 +253,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'examples/game': ['crypto', 'events', 'fs', 'http', 'stream', 'util'],
   'examples/grpc': ['url', 'util'],
   'examples/guestbook': [],
+  'examples/tokens': [],
   scripts: anything,
   test: anything,
   '.': ['fs'],

@@ -39,14 +39,14 @@ export async function startRuntimes(
 ): Promise<Run> {
   const cwd = mkdtempSync(join(tmpdir(), 'kvorum-web-'));
   onEnd(() => rmSync(cwd, { recursive: true }));
-  const guide = readFileSync(join(root, 'docs/guide/json.md'), 'utf8');
+  const follow = readFileSync(join(root, 'examples/json/follow.mjs'), 'utf8');
   await build({
     entryPoints: [join(import.meta.dirname, 'steps-main.ts')],
     outfile: join(cwd, 'steps.mjs'),
     bundle: true,
     format: 'esm',
     define: { settings: JSON.stringify(settings) },
-    banner: { js: /^function follow\(.*?^}/ms.exec(guide)?.[0] ?? '' },
+    banner: { js: follow.replace('export function', 'function') },
     plugins: [
       {
         name: 'shipped',

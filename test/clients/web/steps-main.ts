@@ -123,7 +123,7 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
     for (const reader of readers) await reader.cancel();
     return values;
   },
-  /** Runs the function `follow` of docs/guide/json.md. */
+  /** Runs examples/json/follow.mjs. */
   async renewEventSource() {
     const first = await sign(1000);
     const address = `${healthy}/v2/json/watch/followed?access_token=${first}`;
