@@ -104,14 +104,17 @@ afterAll(async () => {
   await cluster.close();
 });
 
-/** Only the URL differs from the guide. React's development build makes StrictMode run each effect twice. */
+/** Only the URL and the board's name differ from the guide. React's development build makes StrictMode run each effect twice. */
 async function bundleGuide(urls: string[]): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'kvorum-react-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [name, text] of Object.entries(
     examplesOf('', readFileSync(join(root, 'docs/guide/react.md'), 'utf8')),
   ))
-    writeFileSync(join(folder, basename(name)), text.replace('https://kv.example', urls.join()));
+    writeFileSync(
+      join(folder, basename(name)),
+      text.replace('https://kv.example', urls.join()).replace('board={userId}', 'board="home"'),
+    );
   writeFileSync(join(folder, 'auth.js'), auth);
   const { outputFiles } = await build({
     entryPoints: [join(folder, 'main.tsx')],
