@@ -1,5 +1,5 @@
 /**
- * How much of the memory budget each part of a node may take. docs/operations/memory.md lists it.
+ * How much of the memory budget each part of a node may take.
  *
  * Nodes of one cluster may have different budgets, so no size here may change the result of a log entry.
  */

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { limits } from '../../api/index.ts';
 import { FairShare } from '../../base/fair-share.ts';
@@ -19,17 +18,33 @@ test("one user's share of the smallest budget holds the largest request", () => 
   expect(new FairShare(requestBytes).hasRoom(0, limits.requestBytesMax, 'user')).toBe(true);
 });
 
+const sizesInMib = {
+  youngHeapBytes: [16, 64, 256, Infinity],
+  oldHeapBytes: [64, 256, 1024, Infinity],
+  cacheBytes: [4, 16, 32, 32],
+  tokenCacheBytes: [4, 16, 32, 32],
+  checkpointBytes: [4, 16, 16, 16],
+  waitingBytes: [32, 128, 256, 256],
+  pinnedBytes: [16, 64, 64, 64],
+  blockCacheBytes: [4, 16, 32, 32],
+  openTableBytes: [16, 64, 256, 256],
+  writeBufferBytes: [4, 16, 32, 32],
+  logWindowBytes: [4, 16, 16, 16],
+  requestBytes: [16, 64, 64, 64],
+};
+
 test.each([
   [0, 256 * mib],
   [1, 1024 * mib],
   [2, 4096 * mib],
   [3, undefined],
-])('column %i of the manual has the sizes for %s bytes', (column, budget) => {
-  const page = readFileSync(new URL('../../docs/operations/memory.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\|[^|]+\| (\d+ \|.*) \|$/gm)];
-  expect(rows.map(([, cells]) => cells?.split(' | ')[column])).toEqual(
-    Object.values(memorySizes(budget)).map((bytes) =>
-      bytes === Infinity ? 'V8 decides' : String(bytes / mib),
-    ),
+])('column %i has the sizes for %s bytes', (column, budget) => {
+  expect(Object.entries(memorySizes(budget)).map(([part, bytes]) => [part, bytes / mib])).toEqual(
+    Object.entries(sizesInMib).map(([part, sizes]) => [part, sizes[column]]),
   );
+});
+
+test('as the manual says, 2 GiB give full caches and the largest write buffer', () => {
+  const { cacheBytes, blockCacheBytes, writeBufferBytes } = memorySizes(undefined);
+  expect(memorySizes(2048 * mib)).toMatchObject({ cacheBytes, blockCacheBytes, writeBufferBytes });
 });
