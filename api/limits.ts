@@ -1,6 +1,6 @@
 /**
  * The limits that a client can reach. They apply per node, not per client: a per-connection share would only make a
- * client open more connections. docs/reference/limits.md says what happens at each.
+ * client open more connections. docs/reference/limits.md lists those that make a request fail.
  */
 
 // Deno KV's data model. A Deno program must get the same results from a cluster.

@@ -46,6 +46,7 @@ export function afterStall(
   return { cancel: () => timer.cancel() };
 }
 
+/** A timeout grows to adapt to a slow link, and shrinks again by `halvingMs`. */
 const grownMsMax = 30_000;
 const halvingMs = 60_000;
 const keysMax = 1024;

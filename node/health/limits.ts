@@ -1,4 +1,4 @@
-/** The times by which health is decided. docs/operations/health.md lists them for users. */
+/** The times by which health is decided. docs/reference/thresholds.md lists them for users. */
 import { silentMsMax } from '../../api/index.ts';
 
 export type HealthLimits = {

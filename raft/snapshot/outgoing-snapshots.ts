@@ -15,6 +15,7 @@ import { withReader } from './shared-state.ts';
 export const snapshotPauseMsMax = 30 * 60_000;
 /** Fewer chunks are soon sent again, so their snapshot is kept only for `shortPauseMs`. */
 const keptChunksMin = 16;
+/** Also applies when the sender is short of space, or when the peer follows the log again. */
 const shortPauseMs = 30_000;
 /** Long enough for the next offer. */
 const lingerMs = 3000;

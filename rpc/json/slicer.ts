@@ -8,6 +8,7 @@ import { localLedger } from '../../net/index.ts';
 /** Yields wherever other work may run. */
 export type Steps<T> = Generator<undefined, T, undefined>;
 
+/** Other work runs after this long. A slice holds at least one whole value, and the largest values with tags take over 100 ms. */
 const sliceMs = 5;
 
 export class Slicer {

@@ -27,6 +27,7 @@ import { cutRecordAt, sizeOfRecord, slotOfRecord, type CutRecord } from './recor
 /** The key of the marker, and the prefix of the sizes. */
 export const sizesKey = `${localPrefix}size`;
 
+/** One in this many writes is drawn, and every blob. */
 const writesPerSample = 64;
 /** The multiples of the golden ratio spread evenly over any periodic pattern of writes. */
 const phaseStep = (Math.sqrt(5) - 1) / 2;

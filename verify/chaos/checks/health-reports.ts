@@ -6,7 +6,7 @@ import { formatCount, summarize } from './format.ts';
 const findingsMax = 100;
 const marginMs = 2000;
 
-/** The time within which docs/operations/health.md says that a fault shows, and a margin for a busy machine. */
+/** The time within which docs/reference/thresholds.md says that a fault shows, and a margin for a busy machine. */
 export function falseMsMaxOf(electionTimeoutMs: number, isReplica = false): number {
   return (isReplica ? 20 : 10) * electionTimeoutMs + marginMs;
 }

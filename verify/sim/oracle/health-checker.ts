@@ -1,6 +1,6 @@
 /**
  * Checks that no node reports better health than it has. The simulator knows which disks hang, which messages arrive and
- * which entries are applied anywhere. A node has the times of docs/operations/health.md to notice, on its own clock.
+ * which entries are applied anywhere. A node has the times of docs/reference/thresholds.md to notice, on its own clock.
  */
 import type { NodeHealth } from '../../../api/index.ts';
 import type { CoreStatus } from '../../../raft/index.ts';
