@@ -100,6 +100,40 @@ test.each([
   expect(stored.map((each) => each.equals(bytes))).toEqual([true, true]);
 });
 
+const empty = {};
+const cycle: unknown[] = [];
+cycle.push(cycle);
+test.each([
+  ['a cycle', serialize(cycle)],
+  ['bytes that are no value', Uint8Array.of(0xff, 0x0f, 0x01)],
+  ['a shared object', serialize([empty, empty])],
+])('refuses an edited value beside the raw form of %s', async (_, bytes) => {
+  const line = JSON.parse((await exportAndImport(bytes)).line);
+  for (const value of [{ type: 'number', value: 7 }, { type: 'v8', value: 7 }, 7, null])
+    await expect(read(JSON.stringify({ ...line, value }))).rejects.toThrow('remove "rawValue"');
+});
+
+const reversed = (_: string, json) =>
+  json?.constructor === Object ? Object.fromEntries(Object.entries(json).toReversed()) : json;
+
+test('a line that a JSON tool has rewritten counts as unedited', async () => {
+  const shared = { zero: -0, text: 'a\uD800', '\uDC00': 1e21 };
+  const value = { encoding: 'v8', bytes: serialize([shared, shared]) } as const;
+  const negativeNaN = Buffer.from('fff8000000000000', 'hex').readDoubleBE();
+  const key = encodeKey([negativeNaN, -0]);
+  const pages = Readable.from([[{ kind: 'entry', key, value }]]);
+  const line = (await Readable.from(writeNdjson(pages, new Set())).toArray()).join('');
+  const replaced = line.replaceAll(/\\ud[8c]00/g, '\uFFFD');
+  for (const rewritten of [JSON.stringify(JSON.parse(line), reversed), replaced]) {
+    const [entry] = await read(rewritten);
+    expect([entry?.key, entry?.value.bytes]).toEqual([Buffer.from(key), Buffer.from(value.bytes)]);
+  }
+  await expect(read(line.replace('1e+21', '1'))).rejects.toThrow('remove "rawValue"');
+  await expect(read(line.replace('"NaN"', '1'))).rejects.toThrow('remove "rawKey"');
+  const nulls = { rawKey: null, rawValue: null, message: null };
+  expect(await read(typedLine(1, nulls))).toEqual(await read(typedLine(1)));
+});
+
 const text = `${typedLine(1)}\n{"key":["é😀"],"value":"é😀"}\n`;
 test.each([
   ['CRLF and a byte order mark', `\uFEFF${text.replaceAll('\n', '\r\n')}`],

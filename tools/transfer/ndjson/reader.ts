@@ -1,5 +1,4 @@
 /** Reads NDJSON. A line is in the format of `@deno/kv-utils` (see writer.ts), or in that of `kvorum kv list`. */
-import { isDeepStrictEqual } from 'node:util';
 import { isCount } from '../../../base/brand.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { decodeKey, encodeKey, type Value } from '../../../api/model/index.ts';
@@ -9,6 +8,7 @@ import {
   parseJson,
   valueFromJson,
 } from '../../../api/tagged-json/index.ts';
+import { deserialize } from '../../../api/values/index.ts';
 import { requireNoDanglingBlob } from '../blobs.ts';
 import { invalidSource } from '../errors.ts';
 import { shorten, type Entry, type Item, type Message, type Notes, type Pages } from '../item.ts';
@@ -79,12 +79,14 @@ export function toItem(text: string, line: number, dialect: Dialect): Item {
   const { key, value } = isTyped
     ? { key: readKey(json), value: readValue(json, line, dialect) }
     : readTagged(text);
-  if (isTyped && json['message'] !== undefined) return toMessage(json['message'], value, line);
+  // jq makes null of a field that a line lacks.
+  const message = json['message'] ?? undefined;
+  if (isTyped && message !== undefined) return toMessage(message, value, line);
   const expireAt = json['expireAt'] ?? undefined;
   const expireAtMs = expireAt === undefined ? undefined : toMs(expireAt);
   const versionstamp = readVersionstamp(json);
   const entry: Entry = { kind: 'entry', key, value, versionstamp, expireAtMs, line };
-  return json['rawValue'] === undefined ? requireNoDanglingBlob(entry) : entry;
+  return typeof json['rawValue'] === 'string' ? entry : requireNoDanglingBlob(entry);
 }
 
 /** Other tools write null, zeros or nothing. */
@@ -117,22 +119,42 @@ function readTagged(text: string): Pick<Entry, 'key' | 'value'> {
 }
 
 function readKey({ key, rawKey }: Fields): Uint8Array {
-  if (rawKey === undefined) return keyFromTyped(key);
+  if (rawKey === undefined || rawKey === null) return keyFromTyped(key);
   const bytes = fromBase64(rawKey);
   const decoded = decodeKey(bytes);
-  if (decoded.kind === 'key' && isDeepStrictEqual(key, JSON.parse(keyToTyped(decoded.parts))))
+  if (decoded.kind === 'key' && isUnedited(key, JSON.parse(keyToTyped(decoded.parts))))
     return bytes;
   throw edited('key', 'rawKey');
 }
 
 function readValue({ value, rawValue }: Fields, line: number, dialect: Dialect): Value {
-  if (rawValue === undefined) return dialect.read(value, line);
+  if (rawValue === undefined || rawValue === null) return dialect.read(value, line);
   const raw = { encoding: 'v8', bytes: fromBase64(rawValue) } as const;
-  // Another version of Node.js may have written the line, and decodes other types.
-  if (JSON.stringify(value) === opaque) return raw;
-  const { json } = valueToTyped(raw);
-  if (json === opaque || isDeepStrictEqual(value, JSON.parse(json))) return raw;
+  const text = JSON.stringify(value);
+  // The release that wrote the line may have decoded fewer types.
+  if (text === opaque || isUnedited(value, JSON.parse(valueToTyped(raw).json))) return raw;
+  // A newer Node.js may have written a regular expression whose syntax this one lacks.
+  if (text.includes('"type":"RegExp"') && deserialize(raw.bytes) === undefined) return raw;
   throw edited('value', 'rawValue');
+}
+
+/** Allows for what JSON tools do to a line: they sort fields, drop the sign of -0, and replace lone surrogates. */
+function isUnedited(found: unknown, written: unknown): boolean {
+  if (typeof written === 'string') return found === written || found === wellFormed(written);
+  if (typeof written !== 'object' || written === null) return found === written;
+  if (typeof found !== 'object' || found === null) return false;
+  const [fields, expected] = [new Map(Object.entries(found)), Object.entries(written)];
+  return (
+    Array.isArray(found) === Array.isArray(written) &&
+    fields.size === expected.length &&
+    expected.every(([name, child]) =>
+      isUnedited(fields.get(fields.has(name) ? name : wellFormed(name)), child),
+    )
+  );
+}
+
+function wellFormed(text: string): string {
+  return text.replaceAll(/\p{Surrogate}/gu, '\uFFFD');
 }
 
 function edited(field: string, raw: string): RangeError {
