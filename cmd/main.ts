@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import type { OpenClient } from './common/context.ts';
 import type { NodeConfig } from './config/config.ts';
+import { findUnknownVariables } from './config/unknown-variables.ts';
 import { interrupt, ProcessIo } from './process-io.ts';
 import { runProgram } from './program.ts';
 import { memoryBudgetBytesMin } from '../base/memory-budget.ts';
@@ -106,6 +107,8 @@ async function serveUntilStopped(config: NodeConfig): Promise<number> {
   pinGlobals(globalThis);
   await sizeReadThreads();
   const logger = createLogger({ level: config.logLevel, isJournal: io.stderrIsJournal });
+  for (const { warning } of findUnknownVariables(io.environment))
+    logger.warn({ node: config.name }, warning);
   const budget = chooseBudget(config, readHostMemory(), logger.child({ node: config.name }));
   const { memoryBudgetBytes } = budget;
   tuneV8(process.versions.v8, memoryBudgetBytes);

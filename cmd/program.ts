@@ -57,6 +57,7 @@ import { expandHome } from './input/path.ts';
 import { recoverCommand, resetAdminCommand } from './recover/commands.ts';
 import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
+import { warnOfMisspeltVariables } from './config/unknown-variables.ts';
 import { readTlsTrust } from './config/tls-files.ts';
 import { defaultBasePort, defaultNodeCount } from './up/plan.ts';
 import type { UpOptions } from './up/up.ts';
@@ -164,6 +165,12 @@ class ProgramRun {
       .configureHelp({ showGlobalOptions: true })
       .helpCommand(false)
       .hook('preAction', (_, command) => warnOfUnusedDatabase(command, this.#deps.io))
+      .hook('preAction', (root, command) => {
+        // A node warns in its log.
+        const isNode = command.parent === root && command.name() === 'start';
+        if (!isNode && root.opts<RawGlobalOptions>().quiet !== true)
+          warnOfMisspeltVariables(this.#deps.io);
+      })
       .on('beforeAllHelp', requireKnownCommand);
     const startNode = startCommand(async (given) => {
       this.exitCode = await start(given, this.#deps);

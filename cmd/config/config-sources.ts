@@ -2,9 +2,6 @@
  * Looks up settings in order of precedence: flag, KVORUM_* variable, YAML file, default. Every value is converted to
  * text first, so that one parser per setting serves all sources. Errors are collected, not thrown, so that the operator
  * sees all of them at once.
- *
- * Unknown KVORUM_* variables are ignored: container platforms set some (KVORUM_PORT, ...), and client commands have
- * their own.
  */
 import type { Parsed } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
