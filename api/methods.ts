@@ -110,6 +110,7 @@ const adminPolicies = {
   Scrub: { ...cluster, audit: 'node.scrub' },
   ProbeBackupTarget: { ...catalog, audit: 'backup.probe' },
   StartBackup: { ...catalog, audit: 'backup.start' },
+  FindUnshipped: { ...cluster, retry: 'read' },
   StopBackup: { ...catalog, audit: 'backup.stop' },
   CreateDatabase: { ...catalog, audit: 'database.create' },
   DropDatabase: { ...catalog, audit: 'database.drop' },

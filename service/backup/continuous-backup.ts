@@ -8,10 +8,10 @@ import type { ContinuousBackupPort, FirstGroup } from '../ports/admin.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
-import type { BackupSetting } from '../../api/model/index.ts';
+import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { DiskStatus } from '../../base/node-state.ts';
 import { within } from '../../base/waits.ts';
-import type { KvStateMachine } from '../../storage/index.ts';
+import { stampOfPoint, type KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf, restorableOf } from './progress.ts';
 import type {
   BackupRepository,
@@ -23,6 +23,7 @@ import type { ShipperDeps, ShipperLimits } from './shipper.ts';
 import { SteadyClock } from './steady-clock.ts';
 import { StoreCalls, TargetFullError } from './store-calls.ts';
 import { FullUploader } from './full-uploader.ts';
+import { findLastChange } from './unshipped.ts';
 
 export type BackupLimits = ShipperLimits & {
   /** A node keeps unshipped entries until its log has this size, or half that of its free disk space. */
@@ -63,7 +64,7 @@ export type ContinuousBackupDeps = Pick<
   readonly log: ShipperDeps['log'] & Pick<LogStore, 'sizeBytes'>;
   readonly stateMachine: KvStateMachine;
   readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'proposeInternal'>;
-  readonly gateway: Pick<Gateway, 'write' | 'ageMs'>;
+  readonly gateway: Pick<Gateway, 'write' | 'ageMs' | 'readBarrier'>;
   /** A damaged copy of a node must leave the backup of the original alone. */
   readonly isSalvaged?: boolean;
   readonly disk: () => DiskStatus;
@@ -218,6 +219,16 @@ export class ContinuousBackup implements ContinuousBackupPort {
       },
     );
     await this.#set(setting, deadline, first);
+  }
+
+  async findUnshipped(deadline: MonotonicMs): Promise<BackupPoint | undefined> {
+    const { gateway, stateMachine } = this.#deps;
+    await gateway.readBarrier({ deadline });
+    const { status } = this;
+    if (status === undefined) return undefined;
+    const deps = { ...this.#deps, signal: this.#closed.signal };
+    const last = await findLastChange(status.restorable?.index ?? 0, deadline, deps);
+    return last && { ...last, ...stampOfPoint(stateMachine.catalog, last.index) };
   }
 
   async stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void> {

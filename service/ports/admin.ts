@@ -7,7 +7,7 @@ import type {
   ScrubStatus,
 } from '../../api/index.ts';
 import type { BackupProbe, ClusterMembers, PlacementChange, ProbeResult } from '../../api/index.ts';
-import type { BackupSetting } from '../../api/model/index.ts';
+import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 
 /** Every method throws `KvorumError`, whose `outcome` says whether the change may still have happened. */
@@ -44,6 +44,8 @@ export interface ContinuousBackupPort {
   probe(probe: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult>;
   /** Tries the target from this node, then commits the setting. */
   start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
+  /** Returns the newest acknowledged change that the target cannot restore yet. */
+  findUnshipped(deadline: MonotonicMs): Promise<BackupPoint | undefined>;
   stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
 }
 

@@ -34,6 +34,7 @@ export class FakeClient {
   readonly continuousBackup = {
     probe: vi.fn<ContinuousBackupClient['probe']>(),
     start: vi.fn<ContinuousBackupClient['start']>(),
+    findUnshipped: vi.fn<ContinuousBackupClient['findUnshipped']>(),
     stop: vi.fn<ContinuousBackupClient['stop']>(),
   };
   /** How many of `writes` were exactly-once. */

@@ -1,7 +1,8 @@
 /** Admin calls for continuous backup. All are idempotent, and reject with `KvorumCallError`. */
 import type { BackupProbe, Method, ProbeResult } from '../../../api/index.ts';
 import { adminMethods } from '../../../api/index.ts';
-import type { BackupSetting } from '../../../api/model/index.ts';
+import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 import type { AdminClient } from './admin-client.ts';
 import { explainUnknownMethod } from '../older-nodes.ts';
 import { call } from './call.ts';
@@ -25,16 +26,28 @@ export class ContinuousBackupClient {
     await this.#call(adminMethods.StartBackup, setting);
   }
 
+  /** Returns the newest acknowledged change that the target cannot restore yet, in the group of the node at `endpoint`. */
+  async findUnshipped(endpoint: string): Promise<BackupPoint | undefined> {
+    const what = 'tell which commits are shipped';
+    const { last } = await this.#call(adminMethods.FindUnshipped, {}, endpoint, what);
+    return last && { ...last, index: asLogIndex(last.index) };
+  }
+
   async stop(): Promise<void> {
     await this.#call(adminMethods.StopBackup, {});
   }
 
-  async #call<In, Out>(method: Method<In, Out>, request: In, endpoint?: string): Promise<Out> {
+  async #call<In, Out>(
+    method: Method<In, Out>,
+    request: In,
+    endpoint?: string,
+    what = 'take backups',
+  ): Promise<Out> {
     const admin = this.#open(endpoint);
     try {
       return await call(admin, method, request);
     } catch (error) {
-      throw explainUnknownMethod(error, 'take backups');
+      throw explainUnknownMethod(error, what);
     } finally {
       admin.close();
     }

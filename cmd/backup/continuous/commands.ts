@@ -1,7 +1,7 @@
 /** Declares `backup start` and `backup stop`. Their actions are in `continuous.ts`. */
 import { Command } from 'commander';
 import type { RunBackup } from '../context.ts';
-import type { StartOptions } from './continuous.ts';
+import type { StartOptions, StopOptions } from './continuous.ts';
 import { encryptToOption } from '../key-options.ts';
 
 const startHelp = `
@@ -35,9 +35,10 @@ export function startCommand(run: RunBackup): Command {
 
 export function stopCommand(run: RunBackup): Command {
   return new Command('stop')
-    .description('turn continuous backup off, and keep what it has stored')
-    .action(async (_: unknown, command: Command) => {
+    .description('ship the last commits, turn continuous backup off, and keep what it has stored')
+    .option('--wait <duration>', 'how long to wait for the last commits (default: 20s)')
+    .action(async (options: StopOptions, command: Command) => {
       const { stopBackup } = await import('./continuous.ts');
-      await run(command, stopBackup);
+      await run(command, async (context) => await stopBackup(context, options));
     });
 }

@@ -6,15 +6,19 @@ import { KvorumError } from '../../../base/errors.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
+import { parseDuration } from '../../input/duration.ts';
+import { valueOf } from '../../input/parsed.ts';
 import { expandHome } from '../../input/path.ts';
 import { CommandError, UsageError } from '../../common/errors.ts';
 import type { BackupContext } from '../context.ts';
 import { backupToJson, describePoint, describeSetting } from './status.ts';
+import { awaitLastCommits, reportMissing, waitMsDefault } from './last-commits.ts';
 import { confirmSetting, findNodes, type ReachedNode } from './nodes.ts';
 import { completeSetting, readGiven } from './start-setting.ts';
 import type { SettingOptions } from './start-setting.ts';
 
 export type StartOptions = SettingOptions & { readonly dryRun?: boolean };
+export type StopOptions = { readonly wait?: string };
 
 export async function startBackup(
   context: BackupContext,
@@ -69,10 +73,14 @@ export async function startBackup(
   return exitCodes.done;
 }
 
-export async function stopBackup(context: BackupContext): Promise<ExitCode> {
+export async function stopBackup(context: BackupContext, { wait }: StopOptions): Promise<ExitCode> {
   const { client, output, signal, onSending } = context;
   requireWholeCluster(context);
-  const groups = await findNodes(context);
+  const waitMs = wait === undefined ? waitMsDefault : valueOf('--wait', parseDuration(wait));
+  const found = await findNodes(context);
+  const groups = found.some(({ backup }) => backup !== undefined)
+    ? await Promise.all(found.map(async (group) => await awaitLastCommits(context, group, waitMs)))
+    : found;
   signal.throwIfAborted();
   onSending('backup');
   await client.continuousBackup.stop();
@@ -85,6 +93,7 @@ export async function stopBackup(context: BackupContext): Promise<ExitCode> {
   await output.printResult(`continuous backup is off${left.join('')}`, {
     ok: true,
     backup: backupToJson(groups[0]?.backup),
+    ...reportMissing(context, groups),
     ...confirmed,
   });
   return exitCodes.done;

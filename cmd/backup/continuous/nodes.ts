@@ -13,7 +13,7 @@ const pollMs = 100;
 
 export type ReachedNode = { readonly id: string; readonly name: string; readonly endpoint: string };
 
-type GroupNodes = {
+export type GroupNodes = {
   /** Empty in a cluster of one group. */
   readonly name: string;
   readonly nodes: readonly ReachedNode[];

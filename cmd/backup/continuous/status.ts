@@ -79,7 +79,7 @@ export function backupToJson(backup: BackupStatus | undefined): unknown {
   };
 }
 
-function pointToJson(point: BackupPoint | undefined): unknown {
+export function pointToJson(point: BackupPoint | undefined): unknown {
   if (point === undefined || point.index === 0) return null;
   return { time: timeOf(point), versionstamp: versionstampOf(point), index: point.index };
 }

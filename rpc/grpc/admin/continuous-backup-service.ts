@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { backupLimits } from '../../../api/index.ts';
 import type { ClusterCatalog, ContinuousBackupPort } from '../../../service/index.ts';
-import { isCount } from '../../../base/brand.ts';
+import { isCount, type MonotonicMs } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
@@ -35,6 +35,13 @@ export class ContinuousBackupService {
       describe: () => setting,
       run: (deadline) => this.#backup.start(setting, deadline, this.#groups).then(() => ({})),
     };
+  }
+
+  async findUnshipped(
+    _: wire.FindUnshippedRequest,
+    deadline: MonotonicMs,
+  ): Promise<wire.IFindUnshippedResponse> {
+    return { last: await this.#backup.findUnshipped(deadline) };
   }
 
   stopBackup(): Action<Promise<wire.IStopBackupResponse>> {

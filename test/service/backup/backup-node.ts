@@ -178,6 +178,7 @@ export class BackupNode {
       }),
       gateway: {
         ageMs: () => this.ageMs,
+        readBarrier: async () => await Promise.resolve({ kind: 'lease', confirm: () => true }),
         write: async () => await Promise.reject(new Error('the setting was proposed')),
       },
       isSalvaged: this.isSalvaged,

@@ -13,6 +13,25 @@ describe('shipping', () => {
     expect(node.objects.at(-1)).toMatchObject({ first: 3, hash });
   });
 
+  test('the last unshipped change is found behind housekeeping, and in a compacted log', async () => {
+    const node = await BackupNode.start();
+    const find = async () => {
+      const found = node.backup.findUnshipped(asMonotonicMs(node.clock.monotonic() + 1000));
+      await node.clock.run();
+      return (await found)?.index;
+    };
+    node.store = 'down';
+    expect(await find()).toBeUndefined();
+    const index = node.write(3);
+    for (let count = 0; count < 100; count += 1) node.reportReads();
+    expect(await find()).toBe(index);
+    node.firstIndex = index + 5;
+    expect(await find()).toBe(index + 4);
+    [node.firstIndex, node.store] = [1, 'up'];
+    await node.clock.advance(2000);
+    expect(await find()).toBeUndefined();
+  });
+
   test('a salvaged node leaves the target alone', async () => {
     const node = await BackupNode.start();
     const { callCount } = node;

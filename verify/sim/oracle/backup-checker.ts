@@ -182,6 +182,18 @@ export class BackupChecker implements StoreWatcher {
       );
   }
 
+  /** Call it before a node is asked for its last unshipped change. Returns the check of the index that the node names. */
+  expectUnshipped(): (index: number | undefined) => void {
+    const lastChange = this.#lastChange;
+    return (index) => {
+      const covered = Math.max(index ?? 0, ...restorableFrom(this.#folder.received));
+      this.#require(
+        covered >= lastChange,
+        () => `backup stop would not wait for entry ${lastChange}`,
+      );
+    };
+  }
+
   /** Call it once `isCurrent` holds. */
   checkEnd(): void {
     const now = restorableFrom(this.#folder.whole);

@@ -105,6 +105,7 @@ export class BackupOperator {
   async checkEnd(until: Until, group = 0): Promise<void> {
     const [checker, folder] = [this.checkers[group], this.#folders[group]];
     if (checker === undefined || folder === undefined || this.checker?.isOn !== true) return;
+    if (this.checkers.length === 1) await this.#askUnshipped(checker).catch(ignoreCallError);
     if (folder.quotaBytes < Infinity) {
       const findStall = (): string | undefined =>
         checker.findStall(Math.min(...this.#cluster.hosts.map((host) => host.wallMs)));
@@ -115,6 +116,15 @@ export class BackupOperator {
     if (!(await this.#awaitRest(checker, until)) || !this.#hasStoreFaults) return;
     await this.#lose(group, 'the newest backup');
     await this.#awaitRest(checker, until);
+  }
+
+  async #askUnshipped(checker: BackupChecker): Promise<void> {
+    const check = checker.expectUnshipped();
+    const host = pick(this.#random, this.#cluster.hosts);
+    await callOnce(host, this.#cluster, async ({ backup }, deadline) => {
+      check((await backup.findUnshipped(deadline))?.index);
+      return new Uint8Array();
+    });
   }
 
   async #awaitRest(checker: BackupChecker, until: Until): Promise<boolean> {

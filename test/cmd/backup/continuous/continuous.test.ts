@@ -5,6 +5,7 @@ import { asLogIndex } from '../../../../base/brand.ts';
 import { FakeClient } from '../../fake-client.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../../node-status.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
 import { runCommand } from '../../run-command.ts';
 
 const names = ['n1', 'n2', 'n3'];
@@ -157,6 +158,59 @@ test('status without a leader shows what a follower knows, and stop says what is
   client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup });
   expect((await run('backup stop', client)).stdout).toMatch(/is off; s3:..b.p restores up to 2023/);
   expect(client.continuousBackup.stop).toHaveBeenCalledOnce();
+});
+
+/** The change at index 95 is unshipped, until `shipsAtMs`. */
+async function stop(flags: string, shipsAtMs: number, client = cluster()) {
+  const clock = new ManualClock();
+  const report = (restorable = backup.restorable) =>
+    client.statuses.set(addressOf('n1'), {
+      ...sampleLeader({ appliedIndex: asLogIndex(101) }),
+      backup: { ...backup, restorable },
+    });
+  report();
+  clock.after(shipsAtMs, () => report(pointAt(95)));
+  const startedAt = clock.monotonic();
+  let stoppedAtMs;
+  const { findUnshipped, stop: turnOff } = client.continuousBackup;
+  if (!findUnshipped.getMockImplementation()) findUnshipped.mockResolvedValue(pointAt(95));
+  turnOff.mockImplementation(async () => void (stoppedAtMs = clock.monotonic() - startedAt));
+  const state = { hasEnded: false };
+  const args = `backup stop --endpoint ${addressOf('n1')} ${flags}`.trim().split(' ');
+  const running = runCommand(args, { clock, openClient: () => client });
+  void running.then(() => (state.hasEnded = true));
+  while (!state.hasEnded) {
+    await new Promise(setImmediate);
+    if (findUnshipped.mock.calls.length > 0) await clock.advance(100);
+  }
+  return { ...(await running), stoppedAtMs };
+}
+
+test('stop waits for a slow store', async () => {
+  const { stdout, stderr, stoppedAtMs } = await stop('', 9000);
+  expect(stoppedAtMs).toBeGreaterThanOrEqual(9000);
+  expect(stoppedAtMs).toBeLessThan(10_000);
+  expect(stdout).toMatch(/is off; .* versionstamp 000000000000005f0000/);
+  expect(stderr).toMatch(/^waiting for the last commits[^\n]*\n$/);
+});
+
+test.each([
+  ['', 20_000],
+  ['--wait 0', 0],
+])('stop %s names the commits that a dead store lacks', async (flags, waitMs) => {
+  const { code, stdout, stderr, stoppedAtMs } = await stop(`--output json ${flags}`, 1e6);
+  expect([code, Math.floor(stoppedAtMs / 1000)]).toEqual([0, waitMs / 1000]);
+  expect(stderr).toMatch(/p lacks the commits after .*5a0000, up to .*5f0000: access denied\n/);
+  expect(JSON.parse(stdout)).toMatchObject({
+    complete: false,
+    missing: [{ after: { index: 90 }, until: { index: 95 } }],
+  });
+});
+
+test('stop gives nodes that cannot tell a moment to ship, and warns', async () => {
+  const client = cluster();
+  client.continuousBackup.findUnshipped.mockRejectedValue(new BackupTargetError('too old'));
+  expect((await stop('', 1000, client)).stderr).toMatch(/may lack .* after .*5f0000: too old/);
 });
 
 test.each([

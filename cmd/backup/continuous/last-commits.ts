@@ -1,0 +1,112 @@
+/** Lets `backup stop` wait for the commits that are not shipped yet, and names those that stay behind. */
+import type { BackupStatus } from '../../../api/index.ts';
+import type { BackupPoint } from '../../../api/model/index.ts';
+import { KvorumError } from '../../../base/errors.ts';
+import { pauseUntilAborted } from '../../../base/waits.ts';
+import type { BackupContext } from '../context.ts';
+import type { GroupNodes } from './nodes.ts';
+import { describePoint, pointToJson } from './status.ts';
+
+/** Longer than the leader's longest pause between two attempts, so a store that is back gets the commits. */
+export const waitMsDefault = 20_000;
+/** A working store has a commit by then. */
+const usualMs = 3000;
+const pollMs = 100;
+
+/** `until` is undefined if no node could tell whether anything is missing. */
+type Missing = { readonly until: BackupPoint | undefined; readonly reason: string };
+
+export type ShippedGroup = GroupNodes & { readonly missing?: Missing };
+
+/** Waits for the commits that were acknowledged before the call. Returns the group with its newest status. */
+export async function awaitLastCommits(
+  context: BackupContext,
+  group: GroupNodes,
+  waitMs: number,
+): Promise<ShippedGroup> {
+  const { clock, signal, output } = context;
+  const startedAt = clock.monotonic();
+  const last = await findUnshipped(context, group);
+  const until = typeof last === 'string' ? undefined : last;
+  const limitMs = until === undefined ? Math.min(waitMs, usualMs) : waitMs;
+  let { backup } = group;
+  for (let hasTold = false; ;) {
+    signal.throwIfAborted();
+    backup = (await readNewest(context, group)) ?? backup;
+    const isShipped = until !== undefined && (backup?.restorable?.index ?? 0) >= until.index;
+    if (last === undefined || isShipped) return { ...group, backup };
+    const waitedMs = clock.monotonic() - startedAt;
+    if (waitedMs >= limitMs) {
+      const reason = typeof last === 'string' ? last : explain(backup);
+      return { ...group, backup, missing: { until, reason } };
+    }
+    if (!hasTold && waitedMs >= usualMs) {
+      hasTold = true;
+      output.note(`waiting for the last commits${ofGroup(group)}; Ctrl-C leaves the backup on`);
+    }
+    await pauseUntilAborted(clock, pollMs, signal);
+  }
+}
+
+/** Returns the reason if no node can tell. */
+async function findUnshipped(
+  { client: { continuousBackup } }: BackupContext,
+  { nodes }: GroupNodes,
+): Promise<BackupPoint | string | undefined> {
+  try {
+    return await Promise.any(
+      nodes.map(async ({ endpoint }) => await continuousBackup.findUnshipped(endpoint)),
+    );
+  } catch (error) {
+    const cause: unknown = error instanceof AggregateError ? error.errors[0] : error;
+    if (cause === undefined) return 'no node responds';
+    if (cause instanceof KvorumError) return cause.message;
+    throw error;
+  }
+}
+
+async function readNewest(
+  { client }: BackupContext,
+  { nodes }: GroupNodes,
+): Promise<BackupStatus | undefined> {
+  const found = await Promise.allSettled(
+    nodes.map(async ({ endpoint }) => await client.status(endpoint)),
+  );
+  return found
+    .flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []))
+    .toSorted((a, b) => b.appliedIndex - a.appliedIndex)[0]?.backup;
+}
+
+function explain(backup: BackupStatus | undefined): string {
+  if (backup?.problem !== undefined) return backup.problem.message;
+  const needsFull = backup?.restorable === undefined || backup.gaps.some(({ until }) => !until);
+  return `${needsFull ? 'the full backup did not finish' : 'the store did not take them'} within --wait`;
+}
+
+function ofGroup({ name }: GroupNodes): string {
+  return name === '' ? '' : ` of group ${name}`;
+}
+
+/** Warns of the commits that the target lacks, and returns them as fields of the JSON result. */
+export function reportMissing({ io }: BackupContext, groups: readonly ShippedGroup[]): object {
+  const missing = groups.flatMap((group) => {
+    if (group.missing === undefined) return [];
+    const { until, reason } = group.missing;
+    const { target = 'the backup', restorable: after } = group.backup ?? {};
+    const range = [
+      ...(after === undefined ? [] : [` after ${describePoint(after)}`]),
+      ...(until === undefined ? [] : [` up to ${describePoint(until)}`]),
+    ];
+    const verb = until === undefined ? 'may lack' : 'lacks';
+    io.writeError(
+      `warning: ${target} ${verb} the commits${ofGroup(group)}${range.join(',')}: ${reason}\n`,
+    );
+    return {
+      group: group.name || null,
+      after: pointToJson(after),
+      until: pointToJson(until),
+      reason,
+    };
+  });
+  return { complete: missing.length === 0, missing };
+}
