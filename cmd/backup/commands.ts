@@ -2,7 +2,8 @@
 import { Command } from 'commander';
 import type { RunBackup } from './context.ts';
 import { startCommand, stopCommand } from './continuous/commands.ts';
-import { encryptToOption, identityOption } from './key-options.ts';
+import type { InspectOptions } from './inspect.ts';
+import { encryptToOption, identityOption, sourceArgument } from './key-options.ts';
 import { restoreCommand } from './restore/command.ts';
 import type { SaveOptions } from './save/save.ts';
 
@@ -16,10 +17,6 @@ Examples:
   kvorum backup save today.kvbackup
   kvorum backup save s3://backups/kvorum --encrypt-to age1…
   kvorum backup save shop.kvbackup --db shop`;
-
-const sourceHelp = 'file, directory, s3://BUCKET/PREFIX, or - for standard input';
-
-type InspectOptions = { readonly identity?: readonly string[]; readonly replay?: boolean };
 
 export function backupCommand(run: RunBackup): Command {
   const backup = new Command('backup').description('save, verify, list and restore backups');
@@ -58,20 +55,18 @@ function listCommand(run: RunBackup): Command {
 function verifyCommand(run: RunBackup): Command {
   return inspectCommand(run, 'verify')
     .description('check every byte of a backup, without a cluster')
-    .option('--replay', 'also restore it into TMPDIR, and compare the state hashes');
+    .option('--replay', 'also restore it into TMPDIR, and compare the state hashes')
+    .option('--fail-on-gap', 'exit with 9 if the log has a gap, or the backup was off for a time');
 }
 
 function inspectCommand(run: RunBackup, name: 'list' | 'verify'): Command {
   return new Command(name)
-    .argument('<source>', sourceHelp)
+    .addArgument(sourceArgument())
     .addOption(identityOption())
-    .action(async (source: string, raw: InspectOptions, command: Command) => {
+    .action(async (source: string | undefined, raw: InspectOptions, command: Command) => {
       const { inspectBackup, list, verify } = await import('./inspect.ts');
       const inspect = name === 'list' ? list : verify;
-      await run(
-        command,
-        async (context) => await inspectBackup(context, { ...raw, source }, inspect),
-      );
+      await run(command, async (context) => await inspectBackup(context, source, raw, inspect));
     });
 }
 

@@ -1,7 +1,7 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
 import { formatBytes, formatTime, longCountOf } from '../../base/format.ts';
 import { findIntervals, lacksPieces } from '../../storage/backup/index.ts';
-import type { GroupLabel, History, Interval } from '../../storage/backup/index.ts';
+import type { GroupLabel, History } from '../../storage/backup/index.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';
 import { groupToText, pointToJson, pointToText } from './describe.ts';
@@ -28,6 +28,12 @@ export function describeRepository(
     text: clusters.map(({ text }) => text).join('\n\n') || `${location} holds no backup`,
     json: { location, clusters: clusters.map(({ json }) => json) },
   };
+}
+
+/** Names the times that the current history cannot restore. An abandoned history no longer changes. */
+export function describeGaps({ clusterId, group, current }: ClusterHistories): readonly string[] {
+  const cluster = `cluster ${clusterId}${groupToText(group)}`;
+  return describeBreaks(current.objects).map((line) => `${line} in ${cluster}`);
 }
 
 function describeCluster(
@@ -101,8 +107,7 @@ function describeHistory(
         ({ first, last }) =>
           `restorable: any point from ${pointToText(first)} to ${pointToText(last)}`,
       ),
-    ...gaps.map(({ first, last }) => `gap: from ${pointToText(first)} to ${pointToText(last)}`),
-    ...describeBreaks(intervals, gaps),
+    ...describeBreaks(objects),
     ...incomplete.map((name) => `not restorable, because a piece is missing: ${name}`),
     ...(indexOnly.length > 0 ? [describeIndexOnly(listed, indexOnly)] : []),
   ];
@@ -134,12 +139,12 @@ function describeIndexOnly(objects: History['objects'], names: readonly string[]
 }
 
 /** Continuous backup records no gap for the time in which it was off. */
-function describeBreaks(
-  intervals: readonly Interval[],
-  gaps: readonly Pick<Interval, 'first' | 'last'>[],
-): readonly string[] {
-  const continuous = intervals.filter(({ fulls }) => fulls.some((full) => full.isContinuous));
-  return continuous.flatMap(({ last: from }, position) => {
+function describeBreaks(objects: History['objects']): readonly string[] {
+  const gaps = objects.filter((object) => object.kind === 'gap');
+  const continuous = findIntervals(objects).filter(({ fulls }) =>
+    fulls.some((full) => full.isContinuous),
+  );
+  const unrecorded = continuous.flatMap(({ last: from }, position) => {
     const to = continuous[position + 1]?.first;
     if (
       to === undefined ||
@@ -148,4 +153,8 @@ function describeBreaks(
       return [];
     return `no log: from ${pointToText(from)} to ${pointToText(to)}`;
   });
+  return [
+    ...gaps.map(({ first, last }) => `gap: from ${pointToText(first)} to ${pointToText(last)}`),
+    ...unrecorded,
+  ];
 }

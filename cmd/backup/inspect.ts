@@ -1,4 +1,4 @@
-/** `backup list` and `backup verify`. Neither needs a cluster. */
+/** `backup list` and `backup verify`. With a source, neither needs a cluster. */
 import { formatBytes, longCountOf } from '../../base/format.ts';
 import {
   BackupError,
@@ -21,9 +21,10 @@ import {
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
 import { archiveToJson, archiveToText } from './describe.ts';
-import { describeRepository } from './describe-repository.ts';
+import { describeGaps, describeRepository } from './describe-repository.ts';
 import type { ClusterHistories, Result } from './describe-repository.ts';
 import { UsageError } from '../common/errors.ts';
+import { findSource } from './find-source.ts';
 import { openSource, readIdentities, untilAborted } from './inputs.ts';
 import { ByteProgress } from './progress.ts';
 import { withStamps } from './point-stamps.ts';
@@ -31,28 +32,32 @@ import { withPatientReads } from './store-outage.ts';
 
 const problemsShownMax = 20;
 
+export type InspectOptions = {
+  readonly identity?: readonly string[];
+  readonly replay?: boolean;
+  readonly failOnGap?: boolean;
+};
+
 type Inspect = (
   source: Location,
-  how: { readonly identities: readonly string[]; readonly replay: boolean },
+  how: Required<Omit<InspectOptions, 'identity'>> & { readonly identities: readonly string[] },
   context: BackupContext,
 ) => Promise<Result>;
 
 /** Opens the source, and prints what `inspect` finds. */
 export async function inspectBackup(
   context: BackupContext,
-  {
-    source: text,
-    identity = [],
-    replay = false,
-  }: { readonly source: string; readonly identity?: readonly string[]; readonly replay?: boolean },
+  given: string | undefined,
+  { identity = [], replay = false, failOnGap = false }: InspectOptions,
   inspect: Inspect,
 ): Promise<number> {
+  const text = given ?? (await findSource(context));
   if (replay && text === '-')
     throw new UsageError('--replay reads the backup twice, so it needs a file or a repository');
   const identities = await readIdentities(identity, context.io);
   const source = await openSource(text, context.io);
   try {
-    const work = inspect(source, { identities, replay }, context);
+    const work = inspect(source, { identities, replay, failOnGap }, context);
     // A replay ends by itself, and must remove its files first.
     const result = await (replay ? work : untilAborted(work, context.signal));
     await context.output.printResult(result.text, result.json);
@@ -62,7 +67,7 @@ export async function inspectBackup(
   }
 }
 
-export const verify: Inspect = async (source, { identities, replay }, context) => {
+export const verify: Inspect = async (source, { identities, replay, failOnGap }, context) => {
   const { database } = context.options;
   const progress = new ByteProgress('verifying', context);
   const store = withPatientReads(source.store, context, progress.warn);
@@ -120,18 +125,10 @@ export const verify: Inspect = async (source, { identities, replay }, context) =
     // One group's folder may be verified alone.
     if (problems.length === 0 && repository.store === store)
       problems = await findMissingGroups(repository, { store, identities, signal });
-    if (problems.length > 0) {
-      const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
-      throw new BackupError(
-        'CORRUPTION',
-        `${location} has ${longCountOf(problems.length, 'problem')}:${lines.join('')}`,
-      );
-    }
-    const { text, json } = describeRepository(
-      location,
-      await withStamps(clusters, { store: repository.store, identities, signal }),
-      context,
-    );
+    requireNone(problems, location);
+    const stamped = await withStamps(clusters, { store: repository.store, identities, signal });
+    if (failOnGap) requireNone(stamped.flatMap(describeGaps), location);
+    const { text, json } = describeRepository(location, stamped, context);
     return {
       text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}${replayed}`,
       json,
@@ -165,6 +162,15 @@ export const list: Inspect = async (source, { identities }, context) => {
     json: { location, ...archiveToJson(header, isEncrypted) },
   };
 };
+
+function requireNone(problems: readonly string[], location: string): void {
+  if (problems.length === 0) return;
+  const lines = problems.slice(0, problemsShownMax).map((problem) => `\n  ${problem}`);
+  throw new BackupError(
+    'CORRUPTION',
+    `${location} has ${longCountOf(problems.length, 'problem')}:${lines.join('')}`,
+  );
+}
 
 /** The newest full backup of a cluster names its groups, and each must have one. */
 async function findMissingGroups(

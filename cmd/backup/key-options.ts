@@ -1,5 +1,12 @@
-/** The options that name age keys. Both may be repeated; `inputs.ts` reads their values. */
-import { Option } from 'commander';
+/** What several `backup` commands declare: the source, and the age keys. `inputs.ts` reads their values. */
+import { Argument, Option } from 'commander';
+
+export function sourceArgument(): Argument {
+  return new Argument(
+    '[source]',
+    "file, directory, s3://BUCKET/PREFIX, or - for standard input (default: the cluster's continuous backup)",
+  );
+}
 
 export function encryptToOption(): Option {
   return repeatable('--encrypt-to <recipient>', 'encrypt to a public age key, or a file of them');

@@ -19,6 +19,8 @@ export function warnOfUnusedDatabase(command: Command, io: Pick<CommandIo, 'writ
 /** Whether a command that is given a client works on files alone. */
 export function isOffline(command: Command): boolean {
   const path = pathOf(command);
+  // Without a source, it asks the cluster for one.
+  if (command.args.length === 0) return false;
   if (path === 'backup restore') return command.getOptionValue('data') !== undefined;
   return /^backup (?:list|verify|keygen)$/.test(path);
 }

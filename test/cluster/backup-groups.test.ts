@@ -143,7 +143,9 @@ test('one command brings back a dropped or a lost database, and never its empty 
   await kvorum('kv set key "stray" --db used');
   await waitForBackups(['g1', 'g2']);
   expect((await cluster.client().groups.list()).ownerless).toEqual(['lost', 'forced']);
-  expect(await kvorum('backup restore @log/ --as dropped --dry-run')).toContain('--db dropped');
+  expect(await kvorum('backup restore @log/ --as dropped --dry-run')).toContain(
+    'reads the database "default"',
+  );
   const refusal = await kvorum('backup restore @log/ --replace used').catch(String);
   const [at] = /--at \S+Z/.exec(refusal) ?? [];
   for (const name of [...lostNames, 'dropped']) {

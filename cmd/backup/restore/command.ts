@@ -1,12 +1,12 @@
 /** Declares `backup restore`. */
 import { Command } from 'commander';
 import type { RunBackup } from '../context.ts';
-import { identityOption } from '../key-options.ts';
+import { identityOption, sourceArgument } from '../key-options.ts';
 import type { RawRestoreOptions } from './restore.ts';
 
 const examples = `
 Examples:
-  kvorum backup restore s3://backups/kv --at 14:03 --as before-the-mistake
+  kvorum backup restore --at 14:03 --as before-the-mistake
   kvorum backup restore s3://backups/kv --at 14:03 --replace shop
   kvorum backup restore monday.kvbackup --data /var/lib/kvorum
 
@@ -16,7 +16,7 @@ If a large restore is interrupted, the same command continues it.`;
 export function restoreCommand(run: RunBackup): Command {
   return new Command('restore')
     .description('restore a backup as a new database, in place of one, or into a new cluster')
-    .argument('<source>', 'a file, a directory, s3://BUCKET/PREFIX, or - for standard input')
+    .addArgument(sourceArgument())
     .option('--as <name>', 'restore one database into the running cluster, under this new name')
     .option(
       '--replace <name>',
@@ -36,6 +36,7 @@ export function restoreCommand(run: RunBackup): Command {
       '--expiries <change>',
       'keep, clear, shift (by the time since the point), or a delay such as 7d (default: keep)',
     )
+    .option('--no-queues', 'with --as or --replace: leave out queued messages and schedules')
     .option('--cluster <id>', 'the cluster to restore, if the repository holds several')
     .option(
       '--group <name>',
@@ -51,7 +52,7 @@ export function restoreCommand(run: RunBackup): Command {
     .option('--fresh', 'begin anew, although an interrupted restore could continue')
     .option('--dry-run', 'verify the backup, check the cluster, and change nothing')
     .addHelpText('after', examples)
-    .action(async (source: string, options: RawRestoreOptions, command: Command) => {
+    .action(async (source: string | undefined, options: RawRestoreOptions, command: Command) => {
       const { restore } = await import('./restore.ts');
       await run(command, async (context) => await restore(context, source, options));
     });

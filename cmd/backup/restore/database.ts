@@ -18,6 +18,7 @@ import {
 import type { LoadSource, RestoredState } from '../../../storage/backup/restore/index.ts';
 import {
   countOverdue,
+  countQueued,
   defaultDatabaseName,
   measureDatabase,
   readForLoad,
@@ -37,6 +38,8 @@ export type Outcome = {
   readonly overdue: number;
   /** Completes "restored …". */
   readonly what: string;
+  /** A line on the messages and schedules, if the database has any. */
+  readonly queues?: string | undefined;
   readonly next: string;
   readonly json: Readonly<Record<string, unknown>>;
 };
@@ -54,20 +57,27 @@ export async function intoDatabase(
   built: RestoredState,
   job: Job,
 ): Promise<Outcome> {
-  const { name, replaces, isDryRun } = job;
+  const { name, replaces, isDryRun, withQueues } = job;
   const { machine, header } = built;
   const from = job.source ?? header.database?.name ?? defaultDatabaseName;
   const database = findDatabase(built, from);
   const begun = job.journal?.content.load;
   const bytes = begun?.bytes ?? (await measureDatabase(machine, database));
   const plan = await planFor(context, built, { from, database, bytes }, job);
-  const source = chooseSource(built, database, { plan, cluster: job.status, clock: context.clock });
+  const into = { plan, cluster: job.status, clock: context.clock };
+  const source = { ...chooseSource(built, database, into), withQueues };
   const state = { ...built, versionstamp: versionstampOf(built, database) };
   if (plan.clusterVersion < machine.clusterVersion)
-    await requireLoadable(readForLoad(machine, database, source.floor), plan, context.signal);
+    await requireLoadable(
+      readForLoad(machine, database, source.floor, false, withQueues),
+      plan,
+      context.signal,
+    );
   const served = plan.isLost ? undefined : replaces;
   const dropped =
-    served && (await warnOfDropped(context, served.name, await definitionsOf(built, database)));
+    served &&
+    (await warnOfDropped(context, served.name, await definitionsOf(built, database, withQueues)));
+  const queued = await countQueued(machine, database);
   const quota = await findQuota(context, machine.usage.quotaOf(database), served, plan);
   const keepsOld =
     replaces !== undefined && (!plan.isLost || (await mayNeedOld(context, replaces, plan)));
@@ -87,12 +97,25 @@ export async function intoDatabase(
     ? { name: replaces.name, id: replaces.id }
     : { name, ...(!isDryRun && copy) };
   const kept = keepsOld && { keptName: replaces.keptName, ...(!isDryRun && { keptId }) };
+  const held = withQueues ? queued : { messages: 0, schedules: 0, leftOut: queued };
   return {
     state,
     overdue,
     ...describe(job, plan, { from, entries, keepsOld, hasQuota: quota !== undefined }),
-    json: { sourceDatabase: from, ...ids, ...kept, ...dropped, entries, quota },
+    queues: describeQueued(queued, job),
+    json: { sourceDatabase: from, ...ids, ...kept, ...dropped, entries, quota, ...held },
   };
+}
+
+/** A copy's consumers would run the original's jobs again. */
+function describeQueued(
+  { messages, schedules }: Awaited<ReturnType<typeof countQueued>>,
+  { withQueues, isDryRun }: Job,
+): string | undefined {
+  if (messages + schedules === 0) return undefined;
+  const counts = `${longCountOf(messages, 'queued message')} and ${longCountOf(schedules, 'schedule')}`;
+  if (!withQueues) return `${isDryRun ? 'would leave' : 'left'} out ${counts}`;
+  return `the copy ${isDryRun ? 'would hold' : 'holds'} ${counts}; --no-queues leaves them out`;
 }
 
 function describe(
@@ -289,11 +312,16 @@ async function replaceWith(
   }
 }
 
-async function definitionsOf({ machine }: RestoredState, database: number): Promise<Definitions> {
+async function definitionsOf(
+  { machine }: RestoredState,
+  database: number,
+  withQueues: boolean,
+): Promise<Definitions> {
   const slot = machine.catalog.slots.of(database);
   const view = machine.openView();
   try {
-    return { indexes: machine.indexes.of(slot), schedules: await readSchedules(view, slot) };
+    const schedules = withQueues ? await readSchedules(view, slot) : [];
+    return { indexes: machine.indexes.of(slot), schedules };
   } finally {
     view.close();
   }

@@ -20,6 +20,7 @@ import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { valueOf } from '../../input/parsed.ts';
 import type { BackupContext } from '../context.ts';
+import { findSource } from '../find-source.ts';
 import { openSource, readIdentities } from '../inputs.ts';
 import { ByteProgress } from '../progress.ts';
 import { intoDatabase, type Outcome } from './database.ts';
@@ -61,7 +62,7 @@ const noAdminToken =
 
 export async function restore(
   context: BackupContext,
-  sourceText: string,
+  given: string | undefined,
   raw: RawRestoreOptions,
 ): Promise<ExitCode> {
   const { io, clock, signal } = context;
@@ -72,6 +73,7 @@ export async function restore(
   );
   const change = readExpiryChange(raw.expiries);
   const identities = await readIdentities(raw.identity ?? [], io);
+  const sourceText = given ?? (await findSource(context));
   const target = await findTarget(context, raw);
   const force = raw.force === true;
   const status = 'name' in target ? await findStatus(context) : undefined;
@@ -148,12 +150,10 @@ export async function restore(
   const useState: WithState = async (path, use) => {
     const state = await openState(path);
     progress.clear();
-    // `--as shop` may be meant for a dropped shop. Scripts that refresh a copy use the same words, so it is not refused.
+    // `--as shop` may be meant to read shop. Scripts that refresh a copy use the same words, so it is not refused.
     const hasChoice = state.header.database === undefined && state.machine.catalog.hasHadDatabases;
     if (one !== undefined && one.source === undefined && hasChoice)
-      warn(
-        `this reads the database "default". To bring back a dropped "${one.name}", pass --db ${one.name}; --db default hides this warning`,
-      );
+      warn('this reads the database "default"; --db chooses the database');
     try {
       return await use(state);
     } finally {
@@ -201,6 +201,7 @@ export async function restore(
       target: [status?.clusterId, raw.as, raw.replace],
       options: [raw.at, raw.expiries, raw.cluster, raw.group, raw.history, raw.to, database],
     };
+    if (raw.queues === false) choices.options.push('no queues');
     if (!isDryRun) command = await identifyCommand(location, choices, context);
     const outcome = await ('name' in target
       ? inTemporaryDirectory(
@@ -283,7 +284,7 @@ function inStamps(state: RestoredState): RestoredState {
 
 async function report(
   { output }: BackupContext,
-  { state, overdue, what, next, json }: Outcome,
+  { state, overdue, what, queues, next, json }: Outcome,
   {
     goal,
     isDryRun,
@@ -305,6 +306,7 @@ async function report(
     lines.push(
       `${longCountOf(overdue, 'entry')} will expire at once: the deadline has passed since; see --expiries`,
     );
+  if (queues !== undefined) lines.push(queues);
   await output.printResult(lines.join('\n'), {
     ...(isDryRun ? { dryRun: true } : { ok: true }),
     ...json,

@@ -26,6 +26,7 @@ export type RawTarget = {
   readonly force?: boolean;
   readonly to?: string;
   readonly skipSpaceCheck?: boolean;
+  readonly queues?: boolean;
 };
 
 export type DatabaseTarget = {
@@ -39,6 +40,7 @@ export type DatabaseTarget = {
   readonly to: string | undefined;
   readonly force: boolean;
   readonly skipsSpaceCheck: boolean;
+  readonly withQueues: boolean;
   /** The database that then takes its data. */
   readonly replaces?: { readonly name: string; readonly id: string; readonly keptName: string };
 };
@@ -60,6 +62,7 @@ export async function findTarget(
     to: raw.to === undefined ? undefined : valueOf('--to', parseGroup(raw.to)),
     force: force === true,
     skipsSpaceCheck: raw.skipSpaceCheck === true,
+    withQueues: raw.queues !== false,
   };
   if (replaced !== undefined)
     return { ...how, ...(await planReplacement(context, replaced, keepAs)) };
@@ -72,6 +75,7 @@ export async function findTarget(
   if (data === undefined || data === '') throw new UsageError('--data: must not be empty');
   if (how.to !== undefined || how.skipsSpaceCheck)
     throw new UsageError('--to and --skip-space-check need --as or --replace');
+  if (!how.withQueues) throw new UsageError('--no-queues needs --as or --replace');
   if (force === true)
     throw new UsageError('--force needs --as or --replace: --data overwrites nothing');
   if (context.options.database !== undefined)

@@ -23,6 +23,8 @@ export type LoadSource = {
   readonly database: number;
   readonly floor?: number | undefined;
   readonly withResults?: boolean;
+  /** Default: true. */
+  readonly withQueues?: boolean;
 };
 
 export type LoadDeps = {
@@ -50,7 +52,8 @@ export async function loadDatabase(
 ): Promise<number> {
   const { id, name } = target;
   const { journal } = deps;
-  const parts = readForLoad(source.machine, source.database, source.floor, source.withResults);
+  const { machine, database, floor, withResults, withQueues } = source;
+  const parts = readForLoad(machine, database, floor, withResults, withQueues);
   let [step, crc, entries] = [0, 0, 0];
   let awaited = journal?.mark;
   let isPublishing = false;

@@ -1,5 +1,5 @@
 /** Reads a state that no longer changes, for a restore. */
-import { asSlot, type DatabaseNumber } from '../../../base/brand.ts';
+import { asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
 import type { DatabaseAddress } from '../catalog/slots.ts';
@@ -20,7 +20,8 @@ import {
 import { pagesOf } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
-import { withoutPause } from '../queue/schedule-record.ts';
+import { isHeldKey, isMessageKey } from '../queue/queue-keys.ts';
+import { isScheduleKey, withoutPause } from '../queue/schedule-record.ts';
 import { inheritResults } from '../results/inherited.ts';
 import { resultSpaceOf } from '../results/old-replacements.ts';
 import { resultsPrefix } from '../results/result-record.ts';
@@ -48,6 +49,7 @@ type Source = DatabaseAddress & {
   readonly indexes: readonly StoredIndex[];
   readonly floor: number | undefined;
   readonly withResults: boolean;
+  readonly withQueues: boolean;
 };
 
 /** A load sends the kinds of these two tables in the order in which they stand here. */
@@ -74,6 +76,7 @@ export async function* readForLoad(
   database: DatabaseNumber,
   floor?: number,
   withResults = false,
+  withQueues = true,
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
@@ -83,6 +86,7 @@ export async function* readForLoad(
       view,
       floor,
       withResults,
+      withQueues,
       indexes: machine.indexes.of(address.slot),
       ...address,
     };
@@ -121,6 +125,29 @@ export async function countOverdue(
   }
 }
 
+/** Counts the records themselves, because the summaries of queues lack the messages that release 0.1.0 stored. */
+export async function countQueued(
+  machine: KvStateMachine,
+  database: DatabaseNumber,
+): Promise<{ readonly messages: number; readonly schedules: number }> {
+  const view = machine.openView();
+  const counts = { messages: 0, schedules: 0 };
+  try {
+    for await (const page of queuePages(view, machine.catalog.slots.of(database))) {
+      counts.messages += page.filter(({ key }) => isMessageKey(key) || isHeldKey(key)).length;
+      counts.schedules += page.filter(({ key }) => isScheduleKey(key)).length;
+    }
+    return counts;
+  } finally {
+    view.close();
+  }
+}
+
+function queuePages(view: ReadView, slot: Slot): ReturnType<typeof pagesOf> {
+  const queues = { start: queuesPrefix(slot), end: queuesPrefix(slotAfter(slot)) };
+  return pagesOf(view.scanStored(queues), pageLimit);
+}
+
 async function* readEntries({ view, database, indexes }: Source): AsyncGenerator<LoadPart> {
   const everything = { start: new Uint8Array(), end: Uint8Array.of(0xff), reverse: false };
   for await (const page of pagesOf(view.scan({ database, ...everything }), pageLimit)) {
@@ -137,9 +164,9 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
   }
 }
 
-async function* readQueues({ view, slot }: Source): AsyncGenerator<LoadPart> {
-  const queues = { start: queuesPrefix(slot), end: queuesPrefix(slotAfter(slot)) };
-  for await (const page of pagesOf(view.scanStored(queues), pageLimit)) {
+async function* readQueues({ view, slot, withQueues }: Source): AsyncGenerator<LoadPart> {
+  if (!withQueues) return;
+  for await (const page of queuePages(view, slot)) {
     const chunk = encodeRecords(
       page.map(({ key, record }) => [
         queuesPrefix(firstSlot) + key.slice(queuesPrefixBytes),

@@ -214,3 +214,20 @@ test("a cluster's folder is read like a repository", async () => {
   expect(await restore()).toMatch(reaches(3));
   expect(await backup('verify', root)).toMatch(/^exit 0/);
 });
+
+test.each([
+  ['gap', 'gap: from'],
+  ['commit', 'no log: from'],
+] as const)('--fail-on-gap fails for a %s that was not shipped', async (step, line) => {
+  const live = await cluster(10_000);
+  await live.full();
+  await live.ship();
+  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 0/);
+  await live[step]();
+  await live.full();
+  await live.ship();
+  expect(await backup('verify', root)).toMatch(new RegExp(`^exit 0.*${line}`, 's'));
+  expect(await backup('verify', root, '--fail-on-gap')).toMatch(
+    new RegExp(`^exit 9\n.* has 1 problem:\n  ${line}`),
+  );
+});

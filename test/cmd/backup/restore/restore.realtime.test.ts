@@ -106,9 +106,27 @@ test.each([
   expect((await restore(repository, '--as', 'copy', '--force')).code).toBe(0);
 });
 
-test('--force is refused with --data', async () => {
-  expect((await restore(repository, '--data', target, '--force')).code).toBe(2);
+test.each(['--force', '--no-queues'])('%s is refused with --data', async (flag) => {
+  expect((await restore(repository, '--data', target, flag)).error).toContain(`${flag} needs --as`);
 });
+
+test.each([[['list']], [['verify']], [['restore', '--as', 'copy']]])(
+  '%j without a source reads the continuous backup',
+  async (args) => {
+    await store([4], [[5, 6]]);
+    const run = async () => await kvorum('backup', ...args);
+    expect(await run()).toMatchObject({ code: 2, error: containing('is off, so name a source') });
+    const backup = { target: repository.slice(0, -1), gaps: [] } as never;
+    client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, backup }));
+    expect(await run()).toMatchObject({
+      code: 0,
+      out: containing('00000000000000060000'),
+      error: containing('reading the continuous backup in'),
+    });
+    client.statuses.clear();
+    expect(await run()).toMatchObject({ code: 2, error: containing('name a source') });
+  },
+);
 
 test.each([
   [['--replace', 'missing'], 'does not exist'],
@@ -229,7 +247,9 @@ test.each([
     out: containing('"shop" as "shop", with 1 entry'),
     error: containing('no tokens or signing keys'),
   });
-  expect((await restore(repository, '--as', 'shop')).error).toContain('--db shop');
+  expect((await restore(repository, '--as', 'rescue')).error).toMatch(
+    /^warning: this reads the database "default"; --db chooses the database\n/,
+  );
   expect(await restore(repository, '--replace', 'shpo')).toMatchObject({
     code: 3,
     error: containing('no database "shpo"'),
