@@ -37,8 +37,8 @@ export class IndexCalls {
   }
 
   /** Like `list`, but a release without indexes has none. */
-  listIfSupported(): Promise<readonly IndexInfo[]> {
-    return this.list().catch((error: unknown) => {
+  listIfSupported(filter?: wire.IListIndexesRequest): Promise<readonly IndexInfo[]> {
+    return this.list(filter).catch((error: unknown) => {
       if (isError(error) && isUnknownMethod(error.cause)) return [];
       throw error;
     });

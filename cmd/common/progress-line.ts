@@ -14,11 +14,13 @@ export class ProgressLine {
     this.#shownAt = context.clock.monotonic();
   }
 
-  show(text: string): void {
+  /** A function is called only if the line is due. */
+  show(line: string | (() => string)): void {
     const { io, clock, options } = this.#context;
     const now = clock.monotonic();
     if (options.quiet || now - this.#shownAt < (io.stdoutIsTerminal ? redrawMs : lineMs)) return;
     this.#shownAt = now;
+    const text = typeof line === 'string' ? line : line();
     this.#isDrawn = io.stdoutIsTerminal;
     io.writeError(this.#isDrawn ? `\r${text}\u001B[K` : `${text}\n`);
   }

@@ -35,6 +35,7 @@ ${targetFilesHelp}
 Examples:
   kvorum export app.sqlite3
   kvorum export users.ndjson.gz --db shop --prefix users/
+  kvorum export rescue.ndjson --consistency eventual
   kvorum export old.sqlite3 --from https://kv.example --source-token-file old.token`;
 
 export function transferCommands(deps: {
@@ -82,6 +83,13 @@ export function transferCommands(deps: {
     .argument('<target>', 'file, or - for standard output')
     .option('--prefix <key>', 'only the entries under this prefix, and no messages')
     .option('--from <url>', 'read this KV Connect server instead of a cluster')
+    .addOption(
+      choiceOption(
+        '--consistency <level>',
+        "eventual reads one node's copy, which needs no leader (default: strong)",
+        ['strong', 'eventual'],
+      ),
+    )
     .option('--indexes', 'also write the indexes, as ordinary keys that Deno can read')
     .option('--yes', 'replace an existing file without asking')
     .option('--dry-run', 'read and count, but write nothing')

@@ -1,4 +1,5 @@
 /** The action of `kvorum export`. */
+import { codeOf } from '../../base/errors.ts';
 import {
   formatOfName,
   isBlobPart,
@@ -9,8 +10,9 @@ import {
 } from '../../tools/transfer/index.ts';
 import type { Item, Source } from '../../tools/transfer/index.ts';
 import { expandHome } from '../input/path.ts';
+import { parseReadOptions } from '../kv/read-options.ts';
 import { requireConfirmation } from '../common/confirm.ts';
-import { UsageError } from '../common/errors.ts';
+import { CommandError, describeFailure, UsageError } from '../common/errors.ts';
 import type { RawExport } from './options.ts';
 import { describeCounts, TransferRun, type TransferDeps } from './run.ts';
 import { chooseUrl, reportCost, requireNoUrlOptions } from './source-options.ts';
@@ -24,6 +26,7 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
       'the target must be a file, or - for standard output; kvorum backup save writes to S3',
     );
   }
+  const { consistency } = parseReadOptions(raw);
   const path = given === '-' ? undefined : expandHome(given);
   const format = run.file.format ?? (path === undefined ? 'ndjson' : formatOfName(path));
   if (format === undefined) {
@@ -65,10 +68,21 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
   if (raw.from === undefined) {
     requireNoUrlOptions(raw);
     const withIndexes = raw.indexes === true;
-    return await run.connect(given, (database) =>
-      write(readIntact({ ...database, withIndexes }, prefix, notes)),
-    );
+    const copy = consistency === 'eventual' && { reads: { consistency } };
+    if (copy) notes.add("this is one node's copy, which may lack the last writes");
+    return await run
+      .connect(given, (database) =>
+        write(readIntact({ ...database, withIndexes, ...copy }, prefix, notes)),
+      )
+      .catch((error: unknown) => {
+        if (copy || codeOf(error) !== 'NO_LEADER') throw error;
+        const { message, code, exitCode } = describeFailure(error, { writes: false });
+        const advice = "to export one node's copy, pass --consistency eventual";
+        throw new CommandError(`${message}; ${advice}`, { code, exitCode });
+      });
   }
+  if (consistency === 'eventual')
+    throw new UsageError('--consistency eventual does not apply to --from');
   if (raw.indexes === true) throw new UsageError('--indexes does not apply to --from');
   const { name, open } = await chooseUrl(raw.from, raw, { ...deps, run });
   await run.run(`${name} to ${given}`, async () => {

@@ -22,10 +22,10 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
   const { name, open } = await chooseSource(given, raw, { ...deps, run });
   const { prefix, isDryRun } = run;
   const state = { hasBegun: false, isDone: false };
-  const onProgress = (phase: string, counts: ImportCounts): void => {
+  const onProgress = (phase: string, counts: ImportCounts, source: Source): void => {
     state.hasBegun ||= phase === 'importing';
     if (phase === 'resuming') run.note(`resuming after ${describeCounts(counts)}`);
-    else run.showProgress(phase, counts);
+    else run.showProgress(phase, counts, source);
   };
   const report = async (counts: ImportCounts, source: Source): Promise<void> => {
     const { entries, messages, skipped, expired } = counts;
@@ -59,7 +59,7 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
         };
         await importItems(source, database, {
           ...options,
-          onProgress,
+          onProgress: (phase, counts) => onProgress(phase, counts, source),
           report: (counts) => report(counts, source),
         });
       } finally {

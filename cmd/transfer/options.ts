@@ -27,4 +27,5 @@ export type RawExport = RawTransfer & {
   readonly from?: string;
   readonly yes?: boolean;
   readonly indexes?: boolean;
+  readonly consistency?: string;
 };

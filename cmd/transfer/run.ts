@@ -1,9 +1,12 @@
 /** What `import` and `export` share: options, the connection, progress, and the report of a result or failure. */
 import type { Clock } from '../../base/clock.ts';
 import { countOf } from '../../base/format.ts';
+import { ProgressMeter } from '../../base/progress-meter.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openDatabase, TransferError } from '../../tools/transfer/index.ts';
-import type { Database } from '../../tools/transfer/index.ts';
+import type { Database, Source } from '../../tools/transfer/index.ts';
+import { describeShare } from '../backup/describe.ts';
+import { ProgressLine } from '../common/progress-line.ts';
 import { requireTlsForCa } from '../common/unused-options.ts';
 import { readTlsTrust } from '../config/tls-files.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
@@ -14,9 +17,6 @@ import { readGlobalOptions, type GlobalOptions } from '../common/global-options.
 import { parsePrefix } from '../kv/key-syntax.ts';
 import { readFileOptions, type FileOptions } from './file-options.ts';
 import type { RawTransfer } from './options.ts';
-
-const progressMs = { terminal: 250, plain: 10_000 };
-const clearLine = '\r\u001B[K';
 
 const exitCodeOf: Readonly<Record<TransferError['code'], ExitCode>> = {
   DIFFERENT: exitCodes.checkFailed,
@@ -41,8 +41,8 @@ export class TransferRun {
   readonly notes = new Set<string>();
   readonly #deps: TransferDeps;
   readonly #beganAt: number;
-  #shownAt: number;
-  #hasOpenLine = false;
+  readonly #line: ProgressLine;
+  #measured: { readonly phase: string; readonly meter: ProgressMeter } | undefined;
 
   constructor(raw: RawTransfer, deps: TransferDeps) {
     this.options = readGlobalOptions(raw, deps.io);
@@ -50,7 +50,8 @@ export class TransferRun {
     this.prefix = encodeKey(parsePrefix(raw.prefix ?? ''));
     this.isDryRun = raw.dryRun === true;
     this.#deps = deps;
-    this.#beganAt = this.#shownAt = deps.clock.monotonic();
+    this.#beganAt = deps.clock.monotonic();
+    this.#line = new ProgressLine({ ...deps, options: this.options });
   }
 
   get elapsedMs(): number {
@@ -87,40 +88,41 @@ export class TransferRun {
       throw new CommandError(`${name}: ${message}`, { code, exitCode: exitCodeOf[code] });
     } finally {
       endInterrupts?.();
-      this.#endLine();
+      this.#line.clear();
     }
   }
 
-  /** Rewrites one line on a terminal, and prints a line now and then elsewhere. */
-  showProgress(phase: string, counts: Counts): void {
-    const { io, clock } = this.#deps;
-    const intervalMs = io.stdoutIsTerminal ? progressMs.terminal : progressMs.plain;
-    if (this.options.quiet || clock.monotonic() - this.#shownAt < intervalMs) return;
-    this.#shownAt = clock.monotonic();
-    this.#hasOpenLine = io.stdoutIsTerminal;
-    const text = `${phase}: ${describeCounts(counts)}`;
-    io.writeError(io.stdoutIsTerminal ? clearLine + text : `${text}\n`);
+  /** With a `source` that knows its size, also shows the share that is done and the time left. */
+  showProgress(phase: string, counts: Counts, source?: Source): void {
+    this.#line.show(
+      () => `${phase}: ${describeCounts(counts)}${this.#describeShare(phase, source)}`,
+    );
+  }
+
+  #describeShare(phase: string, source: Source | undefined): string {
+    if (source?.position === undefined) return '';
+    const { done, total } = source.position();
+    if (this.#measured?.phase !== phase)
+      this.#measured = { phase, meter: new ProgressMeter(this.#deps.clock) };
+    const { meter } = this.#measured;
+    meter.record(done);
+    return `, ${describeShare(done, total, meter.remainingMs(total))}`;
   }
 
   note(text: string): void {
-    this.#endLine();
+    this.#line.clear();
     if (!this.options.quiet) this.#deps.io.writeError(`${text}\n`);
   }
 
   /** Without `json`, standard output is taken by the data. Notes are printed despite `--quiet`: they tell of losses. */
   async report(text: string, json?: object): Promise<void> {
     const { io } = this.#deps;
-    this.#endLine();
+    this.#line.clear();
     for (const note of this.notes) io.writeError(`note: ${note}\n`);
     if (json === undefined) return this.note(text);
     const isJson = this.options.format === 'json' || this.options.format === 'ndjson';
     const result = { ok: true, dryRun: this.isDryRun, ...json, notes: [...this.notes] };
     await io.writeOut(`${isJson ? JSON.stringify(result) : text}\n`);
-  }
-
-  #endLine(): void {
-    if (this.#hasOpenLine) this.#deps.io.writeError(clearLine);
-    this.#hasOpenLine = false;
   }
 }
 

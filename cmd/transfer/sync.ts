@@ -37,6 +37,8 @@ export async function runSync(
   const { prefix, notes, isDryRun } = run;
   const mode = raw.verify === true ? 'verify' : isDryRun ? 'dryRun' : 'write';
   const deletes = raw.delete === true && mode !== 'verify';
+  // Otherwise the comparison reads a sorted copy.
+  const isSorted = source.readSorted !== undefined && rewrites.mappedPrefixes.length === 0;
   const found = await syncItems(source, database, {
     ...rewrites,
     prefix,
@@ -45,7 +47,8 @@ export async function runSync(
     mode,
     deletes,
     discardsChanges: raw.discardChanges === true,
-    onProgress: (phase, counts) => run.showProgress(phase, counts),
+    onProgress: (phase, counts) =>
+      run.showProgress(phase, counts, phase === 'sorting' || isSorted ? source : undefined),
     onWrite: onBegun,
   });
   const { entries, messages, missing, changed, extra, missingMessages, extraMessages } = found;

@@ -35,7 +35,7 @@ const leadingNote = '[has leading parts: upgrade this client]';
 type Deps = {
   readonly clock: Clock;
   readonly gateway: Gateway;
-  readonly queues: Pick<QueueService, 'read' | 'consistency'>;
+  readonly queues: Pick<QueueService, 'read' | 'consistencyOf'>;
 };
 
 export class IndexService {
@@ -98,7 +98,7 @@ export class IndexService {
   }
 
   async listIndexes(
-    { name, wait, withProgress, ...understood }: wire.ListIndexesRequest,
+    { name, wait, withProgress, eventual, ...understood }: wire.ListIndexesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListIndexesResponse> {
@@ -114,7 +114,8 @@ export class IndexService {
     };
     if (name === undefined) {
       requireValid(!wait, 'To wait for an index, give its name.');
-      const all = await this.#data.listIndexes(access, this.#deps.queues.consistency, deadline);
+      const consistency = this.#deps.queues.consistencyOf(!eventual);
+      const all = await this.#data.listIndexes(access, consistency, deadline);
       return {
         indexes: await Promise.all(
           all.toSorted((a, b) => (a.name < b.name ? -1 : 1)).map(describe),
@@ -127,7 +128,7 @@ export class IndexService {
     const endsAt = startedAt + Math.min(waitMsMax, (deadline - startedAt) / 2);
     for (let pollMs = firstPollMs; ; pollMs *= 2) {
       const index = (
-        await this.#data.listIndexes(access, this.#deps.queues.consistency, deadline)
+        await this.#data.listIndexes(access, this.#deps.queues.consistencyOf(true), deadline)
       ).find((each) => each.name === name);
       if (index === undefined) throw new IndexNotFoundError(`there is no index "${name}"`);
       if (wait && index.failure !== undefined) {

@@ -1,5 +1,6 @@
 /** The handlers of the Queue service. */
 import { featureVersions } from '../../api/model/index.ts';
+import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { DatabaseNumber, MonotonicMs, Slot } from '../../base/brand.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -184,7 +185,7 @@ export class QueueService {
     if (after.length > 0) requireDeliveries('after', [after]);
     const topic = requireTopic(request.topic);
     const limit = pageOf(request.limit);
-    const found = await this.read(access, deadline, async (view, slot) => {
+    const found = await this.#readPage(request, deadline, access, async (view, slot) => {
       const last = after.length === 0 ? undefined : decodeDelivery(slot, after);
       const page = { countMax: limit, bytesMax: queueLimits.queuePageBytesMax };
       const from = last !== undefined && { from: `${last.key}\0` };
@@ -206,12 +207,44 @@ export class QueueService {
         delivery: bytes,
       });
     });
-    if (request.storedOnly) return { messages, more: found.hasMore };
+    const { hasMore: more, view } = found;
+    if (request.storedOnly) return { messages, more, view };
     const deliveries = messages.map(({ delivery }) => delivery);
     const activity = await this.#inspect(found.slot, { topics: [topic], deliveries }, deadline);
     const states = statesOf(found.items, activity, Math.max(clock.wall(), gateway.state.now));
     for (const [position, message] of messages.entries()) message.state = states[position];
-    return { messages, more: found.hasMore, hasConsumer: hasConsumerAt(0, activity) };
+    return { messages, more, view, hasConsumer: hasConsumerAt(0, activity) };
+  }
+
+  /** A view's name has the slot too: after a replacement, the view shows other data than the database has. */
+  async #readPage<Page extends { readonly hasMore: boolean }>(
+    { view: name, eventual }: wire.PeekRequest,
+    deadline: MonotonicMs,
+    access: Grant,
+    read: (view: Pick<ReadView, 'scanStored'>, slot: Slot) => Promise<Page>,
+  ): Promise<Page & { readonly view?: string }> {
+    if (name === undefined) return await this.read(access, deadline, read, !eventual);
+    const slotNow = (): Slot => this.#deps.slots().of(access.database);
+    const [, keptSlot, index] = /^(\d{1,10}) (\d{1,16})$/.exec(name) ?? [];
+    const slot = slotNow();
+    const isKept = Number(keptSlot) === slot && isCount(Number(index));
+    const wanted = isKept ? asLogIndex(Number(index)) : undefined;
+    const consistency = this.consistencyOf(!eventual);
+    const { view, appliedIndex } = await this.#data.readAllInView(
+      access,
+      consistency,
+      deadline,
+      wanted,
+    );
+    try {
+      if (slotNow() !== slot)
+        throw new ViewEndedError('the data of the database was replaced; try again');
+      const page = await read(view, slot);
+      if (!page.hasMore) this.#data.releaseViews(access, [appliedIndex]);
+      return { view: `${slot} ${appliedIndex}`, ...page };
+    } finally {
+      view.close();
+    }
   }
 
   async stats(
@@ -225,23 +258,28 @@ export class QueueService {
       countMax: pageSizeOf(request.limit, queueLimits.queuePageMax),
       bytesMax: queueLimits.queuePageBytesMax,
     };
-    const found = await this.read(access, deadline, async (view, slot) => {
-      const summaries = await readSummaries(view, { slot, after, only }, page);
-      const stats: (wire.IQueueStats & { topic: string })[] = [];
-      for (const { topic, summary } of summaries.items) {
-        const { messages, deadLetters, held } = summary;
-        const one = { countMax: 1, bytesMax: 1 };
-        const [first] = (await readMessages(view, { slot, topic }, one)).items;
-        stats.push({
-          topic,
-          messages,
-          deadLetters,
-          held,
-          ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
-        });
-      }
-      return { more: summaries.hasMore, queues: stats, slot };
-    });
+    const found = await this.read(
+      access,
+      deadline,
+      async (view, slot) => {
+        const summaries = await readSummaries(view, { slot, after, only }, page);
+        const stats: (wire.IQueueStats & { topic: string })[] = [];
+        for (const { topic, summary } of summaries.items) {
+          const { messages, deadLetters, held } = summary;
+          const one = { countMax: 1, bytesMax: 1 };
+          const [first] = (await readMessages(view, { slot, topic }, one)).items;
+          stats.push({
+            topic,
+            messages,
+            deadLetters,
+            held,
+            ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
+          });
+        }
+        return { more: summaries.hasMore, queues: stats, slot };
+      },
+      !request.eventual,
+    );
     const { queues, more } = found;
     if (request.storedOnly || queues.length === 0) return { queues, more };
     const topics = queues.map(({ topic }) => topic);
@@ -518,8 +556,10 @@ export class QueueService {
     return await this.#data.write(access, command, { deadline });
   }
 
-  get consistency(): ReadConsistency {
-    return consistencyOf(this.#deps.isSalvaged !== true);
+  consistencyOf(isStrong: boolean): ReadConsistency {
+    return isStrong && this.#deps.isSalvaged !== true
+      ? { kind: 'strong' }
+      : { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined };
   }
 
   /** Reads from a view. */
@@ -527,9 +567,9 @@ export class QueueService {
     access: Grant,
     deadline: MonotonicMs,
     read: (view: ReadView, slot: Slot) => Promise<T>,
-    isStrong = this.#deps.isSalvaged !== true,
+    isStrong = true,
   ): Promise<T> {
-    const { result } = await this.#data.readAll(access, consistencyOf(isStrong), deadline, {
+    const { result } = await this.#data.readAll(access, this.consistencyOf(isStrong), deadline, {
       read: (state) => ({
         view: state.view(undefined),
         slot: this.#deps.slots().of(access.database),
@@ -543,12 +583,6 @@ export class QueueService {
       view.close();
     }
   }
-}
-
-function consistencyOf(isStrong: boolean): ReadConsistency {
-  return isStrong
-    ? { kind: 'strong' }
-    : { kind: 'eventual', maxStalenessMs: undefined, atLeast: undefined };
 }
 
 /** Runs one step of a request. After the first step has been written, any failure makes the outcome unknown. */

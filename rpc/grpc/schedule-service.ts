@@ -77,11 +77,11 @@ export class ScheduleService {
   }
 
   async listSchedules(
-    _: wire.ListSchedulesRequest,
+    { eventual }: wire.ListSchedulesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListSchedulesResponse> {
-    const stored = await this.#deps.queues.read(access, deadline, readSchedules);
+    const stored = await this.#deps.queues.read(access, deadline, readSchedules, !eventual);
     return { schedules: stored.map((schedule) => toWireSchedule(schedule)) };
   }
 

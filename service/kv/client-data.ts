@@ -2,6 +2,7 @@
  * How handlers read and write a database (U-3). Every method takes the call's grant and checks it, so a handler has no
  * check to forget. Methods throw, or reject with, a `KvorumError`.
  */
+import { ViewNotFoundError } from '../../api/index.ts';
 import type { IndexStatus } from '../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, MonotonicMs } from '../../base/brand.ts';
 import type { ClientCommand, CommandResult } from '../../storage/index.ts';
@@ -137,6 +138,26 @@ export class ClientData {
       read: () => read(this.#gateway.state),
       discard,
     });
+  }
+
+  /** Like `readView`, for what has no key. Returns a new view if the node does not have the one at `wanted`. */
+  async readAllInView(
+    grant: Grant,
+    consistency: ReadConsistency,
+    deadline: MonotonicMs,
+    wanted: LogIndex | undefined,
+  ): Promise<LentView<'scanStored'>> {
+    try {
+      const how = wanted === undefined ? consistency : anyState;
+      const { result } = await this.readAll(grant, how, deadline, {
+        read: () => this.#views.lend(grant, wanted),
+        discard: ({ view }) => view.close(),
+      });
+      return result;
+    } catch (error) {
+      if (!(error instanceof ViewNotFoundError)) throw error;
+      return await this.readAllInView(grant, consistency, deadline, undefined);
+    }
   }
 
   /** A position names no key, so a narrowed token must have got the blob's sealed id from `read`. */

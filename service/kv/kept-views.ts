@@ -14,8 +14,8 @@ import { stampedIndexOf } from './served-state.ts';
 const sweepIntervalMs = 1000;
 
 /** The caller must close the view, which the node then still keeps. */
-export type LentView = {
-  readonly view: Pick<ReadView, 'get' | 'scan' | 'close'>;
+export type LentView<Reads extends keyof ReadView = 'get' | 'scan'> = {
+  readonly view: Pick<ReadView, Reads | 'close'>;
   /** With the database's offset. */
   readonly appliedIndex: LogIndex;
 };
@@ -46,7 +46,7 @@ export class KeptViews {
   }
 
   /** Returns the view at `wanted`, or else of the current state. Throws `ViewNotFoundError` or `OverloadedError`. */
-  lend(party: Party, wanted: LogIndex | undefined): LentView {
+  lend(party: Party, wanted: LogIndex | undefined): LentView<'get' | 'scan' | 'scanStored'> {
     const current = stampedIndexOf(this.#state, party.database);
     const appliedIndex = wanted ?? current;
     const kept =
@@ -70,7 +70,12 @@ export class KeptViews {
     };
     const { view } = kept;
     return {
-      view: { get: (...read) => view.get(...read), scan: (range) => view.scan(range), close },
+      view: {
+        get: (...read) => view.get(...read),
+        scan: (range) => view.scan(range),
+        scanStored: (span) => view.scanStored(span),
+        close,
+      },
       appliedIndex,
     };
   }

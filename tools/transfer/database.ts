@@ -3,7 +3,7 @@ import type { ScrubStatus } from '../../api/index.ts';
 import { encodeCursor } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { isUnknownMethod, ClusterClient, KvorumCallError } from '../../client/core/index.ts';
+import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
 import type {
   ClusterPin,
   KvorumClient,
@@ -14,12 +14,10 @@ import type {
 import { readHeader, splitBlob } from './blobs.ts';
 import { isMarkerKey } from './import/marker.ts';
 import { chooseIndexes, IndexKeys, listIndexes } from './indexes.ts';
-import { asBuffer, messagesLeftOut } from './item.ts';
+import { asBuffer } from './item.ts';
 import type { Entry, Message, Notes, Pages } from './item.ts';
+import { earlyMessageBytesMax, readMessages, type MessagePage } from './messages.ts';
 
-/** Messages are read right after the list has begun, and this many bytes of them may wait for its end. */
-const earlyMessageBytesMax = 16 * 1024 * 1024;
-const messageOverheadBytes = 256;
 const statusTimeoutMs = 3000;
 
 export type Database = {
@@ -71,11 +69,14 @@ export function salvageOf(kv: ClusterClient, options: KvorumClientOptions): Salv
 /** Yields the entries under `prefix`, the messages, and any index keys. `notes` learns what is not from one snapshot. */
 export async function* readDatabase(database: Database, prefix: Uint8Array, notes: Notes): Pages {
   const choice = { prefix, isWanted: database.withIndexes === true };
-  const indexKeys = new IndexKeys(chooseIndexes(await listIndexes(database.kv), choice, notes));
+  const indexes = await listIndexes(database.kv, database.reads !== undefined);
+  const indexKeys = new IndexKeys(chooseIndexes(indexes, choice, notes));
+  const messages = readMessages(database, prefix, notes);
   try {
-    yield* readItems(database, prefix, indexKeys, notes);
+    yield* readItems(database, prefix, { indexKeys, messages }, notes);
     yield* indexKeys.read();
   } finally {
+    await messages.return();
     await indexKeys.close();
   }
 }
@@ -83,10 +84,12 @@ export async function* readDatabase(database: Database, prefix: Uint8Array, note
 async function* readItems(
   database: Database,
   prefix: Uint8Array,
-  indexKeys: IndexKeys,
+  {
+    indexKeys,
+    messages,
+  }: { readonly indexKeys: IndexKeys; readonly messages: AsyncGenerator<MessagePage, void> },
   notes: Notes,
 ): Pages {
-  const messages = readMessages(database, prefix, notes);
   const early: (readonly Message[])[] = [];
   let snapshot: string | undefined;
   const checkMessages = async (): Promise<void> => {
@@ -112,7 +115,7 @@ async function* readItems(
   }
   yield* early;
   if (hasAllMessages) return;
-  yield* messages;
+  for await (const page of messages) yield page.messages;
   await checkMessages();
 }
 
@@ -176,7 +179,8 @@ async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages
   } catch (error) {
     if (!(error instanceof KvorumCallError) || error.code !== 'NOT_A_BLOB') throw error;
     // An ordinary value: it resembles a header, or has replaced the blob.
-    const [now] = (await database.kv.read([listed.key], { withExpiry: true })).entries;
+    const options = { withExpiry: true, ...database.reads };
+    const [now] = (await database.kv.read([listed.key], options)).entries;
     noteChange(listed, now?.versionstamp, notes);
     if (now?.value !== undefined) yield [toEntry({ ...now, key: listed.key })];
     return;
@@ -203,63 +207,14 @@ function noteChange(listed: Entry, now: Uint8Array | undefined, notes: Notes): v
 
 /** Returns true if no message is left. */
 async function takeEarly(
-  messages: AsyncIterator<readonly Message[], void>,
+  messages: AsyncIterator<MessagePage, void>,
   early: (readonly Message[])[],
 ): Promise<boolean> {
   for (let bytes = 0; bytes < earlyMessageBytesMax;) {
     const { done, value } = await messages.next();
     if (done === true) return true;
-    early.push(value);
-    for (const { payload, keysIfUndelivered } of value) {
-      for (const part of [payload, ...keysIfUndelivered])
-        bytes += part.length + messageOverheadBytes;
-    }
+    if (value.messages.length > 0) early.push(value.messages);
+    bytes += value.readBytes;
   }
   return false;
-}
-
-const releasedLeftOut =
-  'if consumers ran during the export, ordered messages whose turn came meanwhile may be left out';
-
-async function* readMessages(
-  { queues }: Database,
-  prefix: Uint8Array,
-  notes: Notes,
-): AsyncGenerator<readonly Message[], void> {
-  const stats = await queues.stats();
-  for (const { topic, deadLetters } of stats.filter((queue) => queue.deadLetters > 0)) {
-    const queue = topic === '' ? 'the default queue' : `the queue ${topic}`;
-    notes.add(
-      `dead letters of ${queue} were left out: ${deadLetters}; kvorum backup save includes them`,
-    );
-  }
-  const { length } = await queues.schedules().catch((error: unknown) => {
-    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
-    throw error;
-  });
-  if (length > 0) notes.add(`schedules were left out: ${length}; kvorum backup save includes them`);
-  if (prefix.length > 0) {
-    if (stats.some((queue) => queue.messages > 0)) notes.add(messagesLeftOut);
-    return;
-  }
-  // The statistics do not count the messages that release 0.1.0 stored.
-  for (const topic of new Set(['', ...stats.map((queue) => queue.topic)])) {
-    const hasHeld = stats.some((queue) => queue.topic === topic && queue.held > 0);
-    let pageCount = 0;
-    for await (const page of queues.pages(topic)) {
-      pageCount += 1;
-      // A release moves a message back to an earlier page.
-      if (hasHeld && pageCount > 1) notes.add(releasedLeftOut);
-      if (page.length === 0) continue;
-      yield page.map(({ payload, dueMs, retries, orderingKey }) => ({
-        kind: 'message',
-        topic,
-        payload,
-        dueMs,
-        backoffMs: retries?.backoffMs ?? [],
-        keysIfUndelivered: retries?.keysIfUndelivered ?? [],
-        orderingKey,
-      }));
-    }
-  }
 }

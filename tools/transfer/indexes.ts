@@ -1,21 +1,19 @@
 /** Indexes in an export. Their keys are derived from the exported entries, so the two agree whatever is written meanwhile. */
-import { open, type FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { deserialize, serialize } from 'node:v8';
-import { briefReasonOf } from '../../base/errors.ts';
 import { IndexCalls } from '../../client/core/index.ts';
 import type { IndexInfo, KvorumClient } from '../../client/core/index.ts';
 import { indexKeysOf, type IndexKeysOf } from '../../storage/kv/indexes/index.ts';
 import { TransferError } from './errors.ts';
 import { asBuffer, describe, isUnder, type Entry, type Notes, type Pages } from './item.ts';
-import { Scratch } from './scratch.ts';
+import { Spool } from './spool.ts';
 
-const lengthBytes = 4;
 /** A page exceeds this by less than its last entry. */
 const pageBytes = 1024 * 1024;
 
-export async function listIndexes(kv: Pick<KvorumClient, 'call'>): Promise<readonly IndexInfo[]> {
-  return await new IndexCalls(kv).listIfSupported();
+export async function listIndexes(
+  kv: Pick<KvorumClient, 'call'>,
+  eventual = false,
+): Promise<readonly IndexInfo[]> {
+  return await new IndexCalls(kv).listIfSupported({ eventual });
 }
 
 export function isAtOrUnder(prefix: Uint8Array, key: Uint8Array): boolean {
@@ -45,47 +43,23 @@ export function chooseIndexes(
 /** Keeps the indexed entries in a file until the last was exported, since no index key may split a blob's parts. */
 export class IndexKeys {
   readonly #indexes: readonly (IndexInfo & { readonly keysOf: IndexKeysOf })[];
-  #scratch: Scratch | undefined;
-  #file: FileHandle | undefined;
-  #bytes = 0;
+  readonly #indexed = new Spool<Entry>('the indexed entries');
 
   constructor(indexes: readonly IndexInfo[]) {
     this.#indexes = indexes.map((index) => ({ ...index, keysOf: indexKeysOf(index) }));
   }
 
   async add(entries: readonly Entry[]): Promise<void> {
-    const indexed = entries.filter(({ key }) =>
-      this.#indexes.some(({ prefix }) => isUnder(prefix, key)),
+    await this.#indexed.add(
+      entries.filter(({ key }) => this.#indexes.some(({ prefix }) => isUnder(prefix, key))),
     );
-    if (indexed.length === 0) return;
-    const frame = Buffer.concat([Buffer.alloc(lengthBytes), serialize(indexed)]);
-    frame.writeUInt32BE(frame.length - lengthBytes);
-    try {
-      this.#scratch ??= new Scratch(tmpdir());
-      this.#file ??= await open(this.#scratch.path, 'a+');
-      await this.#file.appendFile(frame);
-    } catch (error) {
-      throw new TransferError(
-        'INVALID_TARGET',
-        `the indexed entries can't be kept in ${tmpdir()}: ${briefReasonOf(error)}; set TMPDIR to another directory`,
-      );
-    }
-    this.#bytes += frame.length;
   }
 
   async *read(): Pages {
-    let position = 0;
-    const take = async (length: number): Promise<Buffer> => {
-      const buffer = Buffer.alloc(length);
-      await this.#file?.read(buffer, 0, length, position);
-      position += length;
-      return buffer;
-    };
     const page: Entry[] = [];
     let bytes = 0;
-    while (position < this.#bytes) {
-      const decode: (frame: Buffer) => readonly Entry[] = deserialize;
-      for (const entry of decode(await take((await take(lengthBytes)).readUInt32BE()))) {
+    for await (const entries of this.#indexed.read()) {
+      for (const entry of entries) {
         for (const key of this.#keysOf(entry)) {
           page.push({ ...entry, key });
           bytes += key.length + entry.value.bytes.length;
@@ -99,8 +73,7 @@ export class IndexKeys {
   }
 
   async close(): Promise<void> {
-    await this.#file?.close();
-    this.#scratch?.remove();
+    await this.#indexed.close();
   }
 
   *#keysOf(entry: Entry): Generator<Uint8Array> {

@@ -47,6 +47,8 @@ export type Source = {
   readonly hasNoQueues?: boolean;
   /** What the reads have cost so far, if the source may have a quota. */
   readonly cost?: ReadCost;
+  /** How far the current read of a file has come, in any unit. */
+  readonly position?: () => Position;
   /** Names the data behind a URL, which may have several names, or lead to several databases. */
   readonly identify?: () => Promise<string>;
   readonly read: () => Pages;
@@ -56,6 +58,8 @@ export type Source = {
   readonly readSorted?: (cuts: readonly Cut[]) => Pages;
   readonly close: () => void;
 };
+
+export type Position = { readonly done: number; readonly total: number };
 
 export type ReadCost = { entries: number; bytes: number; readUnits: number };
 

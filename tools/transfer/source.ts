@@ -1,5 +1,5 @@
 /** Opens a file or stream, and tells its format from its content. */
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream, createWriteStream, statSync, type ReadStream } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { pipeline as connect, Readable } from 'node:stream';
@@ -48,11 +48,12 @@ export async function openFile(given: string, options: SourceOptions): Promise<S
   await content.end();
   if (reader === 'sqlite') return await openSqlite(path, path, options);
   if (reader !== 'ndjson') return openText(path, path, reader, options);
+  const { begin, position } = watchReads(path);
   const read = async function* (): Pages {
-    const { head, bytes } = await unpack(createReadStream(path));
+    const { head, bytes } = await begin();
     yield* select(readNdjson(head, bytes, options.notes), options);
   };
-  return { name: path, isRepeatable: true, read, close: () => undefined };
+  return { name: path, isRepeatable: true, read, position, close: () => undefined };
 }
 
 export async function openStream(
@@ -75,22 +76,43 @@ export async function openStream(
 
 /** JSON or CSV. Yields nothing before the whole file is known to be well formed, and to repeat no key. */
 function openText(name: string, path: string, reader: Reader, options: SourceOptions): Source {
+  const { begin, position } = watchReads(path);
   const readOnce = async function* (): Pages {
-    yield* select(reader((await unpack(createReadStream(path))).bytes), options);
+    yield* select(reader((await begin()).bytes), options);
   };
   let check: Promise<void> | undefined;
   const read = async function* (): Pages {
     await (check ??= requireNoRepeats(readOnce));
     yield* readOnce();
   };
-  return { name, isRepeatable: true, hasNoQueues: true, read, close: () => undefined };
+  return { name, isRepeatable: true, hasNoQueues: true, read, position, close: () => undefined };
+}
+
+/** `begin` reads the file from its start. The position counts stored bytes, which may be compressed. */
+function watchReads(
+  path: string,
+): Pick<Required<Source>, 'position'> & { readonly begin: () => Promise<Content> } {
+  const total = statSync(path).size;
+  let stream: ReadStream | undefined;
+  return {
+    begin: async () => await unpack((stream = createReadStream(path))),
+    position: () => ({ done: stream?.bytesRead ?? 0, total }),
+  };
 }
 
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {
   const { SqliteReader } = await import('./sqlite/reader.ts');
   const reader = new SqliteReader(path, options.notes);
   const read = (): Pages => select(reader.read(options.prefix), options);
-  return { name, isRepeatable: true, read, readSorted: read, close: () => reader.close() };
+  const position: Source['position'] = () => reader.position(options.prefix);
+  return {
+    name,
+    isRepeatable: true,
+    read,
+    readSorted: read,
+    position,
+    close: () => reader.close(),
+  };
 }
 
 /** SQLite needs a file, and so does a reader that checks everything first. */

@@ -68,7 +68,7 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   return { name, identify, isRepeatable: false, read, readAfter: read, close };
 }
 
-export function openKvConnect(url: URL, options: UrlOptions): Required<Source> {
+export function openKvConnect(url: URL, options: UrlOptions): Required<Omit<Source, 'position'>> {
   const { prefix, notes } = options;
   const name = url.origin + url.pathname;
   const server = new ConnectServer(url, options);

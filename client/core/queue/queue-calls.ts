@@ -105,9 +105,12 @@ export class QueueCalls {
   }
 
   /** Lists the queues that hold messages or have had dead letters. Stops after the page that reaches `limit`. */
-  async stats(limit = Infinity): Promise<readonly wire.QueueStats[]> {
+  async stats(limit = Infinity, how?: wire.IStatsRequest): Promise<readonly wire.QueueStats[]> {
     const pages = paginate<wire.QueueStats>(async (last) => {
-      const { queues, more } = await this.#client.call(queueMethods.Stats, { after: last?.topic });
+      const { queues, more } = await this.#client.call(queueMethods.Stats, {
+        after: last?.topic,
+        ...how,
+      });
       return [queues, more];
     }, limit);
     return await collect(pages);
@@ -173,8 +176,8 @@ export class QueueCalls {
     return (await this.#client.call(queueMethods.DeleteSchedule, { name })).existed;
   }
 
-  async schedules(): Promise<readonly wire.Schedule[]> {
-    return (await this.#client.call(queueMethods.ListSchedules, {})).schedules;
+  async schedules(request: wire.IListSchedulesRequest = {}): Promise<readonly wire.Schedule[]> {
+    return (await this.#client.call(queueMethods.ListSchedules, request)).schedules;
   }
 
   /** Requeues or deletes dead letters, and returns how many were affected. `ids` is empty, or has the id for each number. */

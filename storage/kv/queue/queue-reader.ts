@@ -23,6 +23,8 @@ import type { ReadView } from '../read/reader.ts';
 import type { RecordText } from '../model/record.ts';
 import { firstPageOf } from '../scan/range-scan.ts';
 
+type StoredView = Pick<ReadView, 'scanStored'>;
+
 export type Page = {
   /** At least 1. */
   readonly countMax: number;
@@ -38,7 +40,7 @@ export type StoredMessage = { readonly key: KeyText; readonly record: RecordText
 
 /** Reads a queue's messages that are not held, in due order, starting at the key `from`. */
 export async function readMessages(
-  view: ReadView,
+  view: StoredView,
   queue: QueueName,
   { from, ...page }: Page & { readonly from?: KeyText },
 ): Promise<PageOf<StoredMessage>> {
@@ -48,7 +50,7 @@ export async function readMessages(
 
 /** Reads a queue's held messages in the order of their enqueues, starting at the key `from`. */
 export async function readHeldMessages(
-  view: ReadView,
+  view: StoredView,
   queue: QueueName,
   { from = '', ...page }: Page & { readonly from?: KeyText },
 ): Promise<PageOf<StoredMessage>> {
@@ -58,7 +60,7 @@ export async function readHeldMessages(
 
 /** Reads the held messages after the others, so that the messages of each ordering key come in order. */
 export async function readAllMessages(
-  view: ReadView,
+  view: StoredView,
   queue: QueueName,
   page: Page & { readonly from?: KeyText },
 ): Promise<PageOf<StoredMessage>> {
@@ -124,7 +126,7 @@ export async function readDeadLetters(
 }
 
 async function read(
-  view: ReadView,
+  view: StoredView,
   range: { readonly start: KeyText; readonly end: KeyText },
   page: Page,
 ): Promise<PageOf<StoredMessage>> {

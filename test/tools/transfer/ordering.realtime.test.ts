@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { queueMethods } from '../../../api/index.ts';
 import { serialize } from '../../../api/values/index.ts';
 import { SystemClock, SystemRandom } from '../../../base/system.ts';
 import { Channel, KvorumClient, QueueCalls } from '../../../client/core/index.ts';
@@ -59,14 +60,69 @@ test.each(['ndjson', 'sqlite'] as const)(
   },
 );
 
-test('a backlog of several pages is exported in order, with a note on running consumers', async () => {
+const payloadOf = (at: number) => Buffer.alloc(60_000).fill(`${at} `);
+
+/** Reads `count` messages of one ordering key, which fill several pages. `onPeek` may change each request, and runs before it. */
+async function exportBacklog(
+  onPeek: (request, from, peeks: number) => Promise<object>,
+  count = 60,
+) {
   const from = await start();
   const message = { topic: '', delayMs: 0, orderingKey: 'a', deduplicationKey: new Uint8Array() };
-  const numbers = Array.from({ length: 20 }, (_, at) => at);
-  for (const at of numbers)
-    await from.queues.send({ payload: Buffer.alloc(60_000, at), ...message });
+  for (let at = 0; at < count; at += 1)
+    await from.queues.send({ payload: payloadOf(at), ...message });
+  let peeks = 0;
+  const call = from.kv.call.bind(from.kv);
+  const watched = async (method, request) =>
+    await call(
+      method,
+      method === queueMethods.Peek ? await onPeek(request, { call }, (peeks += 1)) : request,
+    );
+  vi.spyOn(from.kv, 'call').mockImplementation(watched);
   const notes = new Set<string>();
   const items = await collect(readDatabase(from, prefix, notes));
-  expect(items.map((item) => item.kind === 'message' && item.payload[0])).toEqual(numbers);
-  expect([...notes].join()).toContain('if consumers ran');
+  const numbers = items.map(({ payload }) => Number.parseInt(Buffer.from(payload).toString()));
+  return { numbers, notes: [...notes].join() };
+}
+
+/** Acknowledges `count` messages, each of which releases the next. */
+async function consume({ call }, count: number): Promise<void> {
+  for (let done = 0; done < count; done += 1) {
+    const { messages } = await call(queueMethods.Receive, { waitMs: 20_000 });
+    await call(queueMethods.Settle, { settle: { acknowledge: [messages[0].delivery] } });
+  }
+}
+
+const range = (first: number, end: number) =>
+  Array.from({ length: end - first }, (_, at) => first + at);
+
+test.each([60, 300])(
+  'none of %i messages is missed while a consumer releases them',
+  async (count) => {
+    const { numbers, notes } = await exportBacklog(async (request, from, peeks) => {
+      if (peeks === 2) await consume(from, 30);
+      return request;
+    }, count);
+    expect(numbers).toEqual(range(0, count));
+    expect(notes).not.toContain('if consumers ran');
+  },
+);
+
+test('a queue is read again if the node has lost its view', async () => {
+  const { numbers, notes } = await exportBacklog(async (request, from, peeks) => {
+    if (peeks !== 2) return request;
+    await consume(from, 30);
+    return { ...request, view: '0 1' };
+  });
+  expect(numbers).toEqual(range(30, 60));
+  expect(notes).not.toContain('if consumers ran');
+});
+
+test('a node that keeps no views causes a note on running consumers', async () => {
+  const { numbers, notes } = await exportBacklog(async (request) => ({
+    ...request,
+    view: undefined,
+  }));
+  expect(numbers).toEqual(range(0, 60));
+  expect(notes).toContain('if consumers ran');
 });

@@ -6,7 +6,7 @@ import { viewAt } from '../../../base/bytes.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
-import type { Entry, Item, Message, Notes, Pages } from '../item.ts';
+import type { Entry, Item, Message, Notes, Pages, Position } from '../item.ts';
 import { attached, SqliteFile } from './file.ts';
 import { checkReplica } from './replica.ts';
 import { namedQueues, orderedQueues, schemaVersion } from './schema.ts';
@@ -27,6 +27,8 @@ export class SqliteReader {
   readonly #version: number;
   /** Set if the file is read without locks. */
   readonly #modified: string | undefined;
+  #readCount = 0;
+  #total: number | undefined;
 
   /** Throws `TransferError`. */
   constructor(path: string, notes: Notes) {
@@ -64,9 +66,11 @@ export class SqliteReader {
 
   /** May be called again, and then yields the same. */
   async *read(prefix: Uint8Array): Pages {
+    this.#readCount = 0;
     try {
       for (const page of this.#pages(prefix)) {
         this.#requireUnchanged();
+        this.#readCount += page.length;
         yield page;
         // SQLite blocks, and responses and signals are waiting.
         await setImmediate();
@@ -75,6 +79,25 @@ export class SqliteReader {
       this.#requireUnchanged();
       throw explain(error);
     }
+  }
+
+  /** Counts entries and messages. The first call scans the file, so a short import should make none. */
+  position(prefix: Uint8Array): Position {
+    const count = (from: string, bounds: readonly Buffer[] = []): number => {
+      const query = this.#database.prepare(`select count(*) from ${from}`);
+      return Number(asRow(query.raw().all([...bounds])[0])[0]);
+    };
+    try {
+      this.#total ??= ['queue_running', 'queue', namedQueues, orderedQueues]
+        .filter((table) => this.#tables.has(table))
+        .reduce(
+          (sum, table) => sum + count(table),
+          prefix.length === 0 ? count('kv') : count('kv where k > ? and k < ?', rangeOf(prefix)),
+        );
+    } catch (error) {
+      throw explain(error);
+    }
+    return { done: this.#readCount, total: this.#total };
   }
 
   close(): void {

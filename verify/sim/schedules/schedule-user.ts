@@ -81,16 +81,16 @@ export class ScheduleUser {
     return await this.#call(queueMethods.SetSchedule, { schedule });
   }
 
-  async #peek(topic: string, after?: Uint8Array): Promise<readonly TickMessage[]> {
-    const request = { topic, after, limit: 1000, storedOnly: true };
-    const { messages, more } = await this.#call(queueMethods.Peek, request);
+  async #peek(topic: string, after?: Uint8Array, view = ''): Promise<readonly TickMessage[]> {
+    const request = { topic, after, view, limit: 1000, storedOnly: true };
+    const { messages, more, view: kept } = await this.#call(queueMethods.Peek, request);
     const page = messages.map(({ enqueuedVersionstamp, dueMs, tickMs = 0, payload }) => ({
       index: this.#deps.oracle.model.stamps.indexOf(enqueuedVersionstamp),
       dueMs,
       tickMs,
       payload: textOf(payload),
     }));
-    return more ? [...page, ...(await this.#peek(topic, messages.at(-1)?.delivery))] : page;
+    return more ? [...page, ...(await this.#peek(topic, messages.at(-1)?.delivery, kept))] : page;
   }
 
   async #call<Request, Response>(

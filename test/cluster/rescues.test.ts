@@ -1,0 +1,124 @@
+/** What an operator does to get data back, on one cluster. The tests build on each other. */
+import { execFile } from 'node:child_process';
+import { readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { openKv } from '../../client/index.ts';
+import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { runKvorum, tryKvorum } from '../support/cluster/command.ts';
+
+const blob = Buffer.alloc(2_500_000, 'blob');
+let cluster: TestCluster;
+let repository: string;
+let env: NodeJS.ProcessEnv;
+
+const endpointsOf = ({ nodes }: TestCluster) => nodes.map(({ endpoint }) => endpoint);
+const kvorum = async (line: string) => await runKvorum(line.split(' '), env);
+const json = async (line: string) => JSON.parse((await kvorum(`${line} --output json`)).stdout);
+
+async function startBackup(): Promise<void> {
+  await kvorum(`backup start ${repository} --keep 7d`);
+  await waitFor('a full backup', async () => (await json('status')).backup?.lastFull ?? undefined);
+}
+
+beforeAll(async () => {
+  cluster = await TestCluster.start();
+  env = { KVORUM_ENDPOINT: endpointsOf(cluster).join() };
+  repository = join(cluster.directory, 'backups');
+  await kvorum('db create shop');
+  await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });
+  await kv.set(['orders', 1], 'paid', { expireIn: 3_600_000 });
+  await kv.set(['orders', 2], 'open');
+  await kv.setBlob(['orders', 'scan'], blob);
+  for (const value of [1, 2]) await kvorum(`queue send ${value} --db shop --ordering-key a`);
+  await kvorum('queue send 3 --db shop --topic mail --delay 1h');
+  await kvorum('queue schedule set billing @yearly 1 --db shop');
+  await startBackup();
+});
+afterAll(async () => await cluster.close());
+
+test('a deleted prefix comes back, and later writes stay', async () => {
+  await kvorum('kv set orders/#3 3 --db shop');
+  const at = new Date().toISOString();
+  await kvorum('kv delete --prefix orders/ --db shop --yes');
+  await kvorum('kv set orders/#2 "later" --db shop');
+  const restore = `backup restore --db shop --at ${at} --as rescue`;
+  await waitFor('the backup', async () => {
+    const { code, stdout } = await tryKvorum(`${restore} --dry-run`.split(' '), env);
+    return code === 0 && stdout.includes('at or before') ? true : undefined;
+  });
+  expect((await kvorum(restore)).stdout).toContain('holds 3 queued messages and 1 schedule');
+  const pipe = `"$0" "$1" export - --db rescue --prefix orders/ | "$0" "$1" import - --db shop --if-exists skip`;
+  const { stdout } = await promisify(execFile)('/bin/sh', ['-c', pipe, process.execPath, program], {
+    env,
+  });
+  expect(stdout).toBe('imported 3 entries; 1 skipped because the key exists\n');
+  await kvorum('db drop rescue --yes');
+  await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });
+  const found = await kv.getMany([1, 2, 3].map((id) => ['orders', id]));
+  expect(found.map(({ value }) => value)).toEqual(['paid', 'later', 3]);
+  expect(blob.equals((await kv.getBlob(['orders', 'scan'])).value)).toBe(true);
+});
+
+test('stop ships the last commit, and a copy without queues has only entries', async () => {
+  await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });
+  await kv.set(['last'], true);
+  expect(await json('backup stop')).toMatchObject({ complete: true, missing: [] });
+  expect(
+    await json(`backup restore ${repository} --db shop --as preview --no-queues`),
+  ).toMatchObject({
+    entries: 5,
+    messages: 0,
+    schedules: 0,
+    leftOut: { messages: 3, schedules: 1 },
+  });
+  expect(await json('export - --dry-run --db preview')).toMatchObject({
+    entries: 5,
+    messages: 0,
+    notes: [expect.stringContaining('expiry')],
+  });
+});
+
+test('stop names the commits that a lost store lacks, and verify can fail on the gap', async () => {
+  await startBackup();
+  await kvorum(`backup verify ${repository}`);
+  await expect(kvorum('backup verify --fail-on-gap')).rejects.toMatchObject({ code: 9 });
+  renameSync(repository, `${repository}-gone`);
+  await kvorum('kv set unshipped 1');
+  const { stdout, stderr } = await kvorum('backup stop --wait 500ms');
+  expect(stdout).toContain('continuous backup is off');
+  expect(stderr).toMatch(/warning: .*backups lacks the commits after .*, up to /);
+});
+
+test('without a leader, an eventual export has everything, and import takes it', async () => {
+  const last = await cluster.waitForFollower();
+  await cluster.waitForCatchUp(last);
+  const [whole, file] = ['whole', 'rescue'].map((name) =>
+    join(cluster.directory, `${name}.ndjson`),
+  );
+  await kvorum(`export ${whole} --db shop`);
+  for (const node of cluster.nodes) if (node !== last) await node.kill();
+  await waitFor('the leader to be missed', async () => {
+    const { stderr } = await tryKvorum([
+      'export',
+      '-',
+      '--endpoint',
+      last.endpoint,
+      '--timeout',
+      '2s',
+    ]);
+    return stderr.includes('pass --consistency eventual') ? true : undefined;
+  });
+  expect((await kvorum(`export ${file} --db shop --consistency eventual`)).stderr).toContain(
+    "one node's copy",
+  );
+  expect(readFileSync(file).equals(readFileSync(whole))).toBe(true);
+  const other = await TestCluster.start(1);
+  try {
+    const { stdout } = await kvorum(`import ${file} --endpoint ${endpointsOf(other).join()}`);
+    expect(stdout).toBe('imported 5 entries and 3 messages\n');
+  } finally {
+    await other.close();
+  }
+});
