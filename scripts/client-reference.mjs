@@ -137,7 +137,7 @@ function functionOf(item, name = item.name) {
   mention(signatures.flatMap(typesOf), item);
   return [
     block(signatures.map((signature) => signatureOf(name, signature)).join('\n')),
-    ...described.map(describe),
+    ...new Set(described.map(describe)),
   ];
 }
 

@@ -20,6 +20,7 @@ function sidebarOf(index) {
 /** The search is for users, so it leaves out the pages for maintainers. The index would match every query. */
 const unsearched = /^(?:internals\/|test\/|ARCHITECTURE|CONTRIBUTING|index)/;
 
+// oxlint-disable-next-line import/no-default-export -- VitePress reads the default export
 export default {
   title: 'Kvorum',
   description: 'Deno KV that survives the loss of a machine',

@@ -4,6 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { useBrowser } from '../tools/console/support/browser.ts';
 
@@ -30,15 +31,13 @@ const tasks = {
 let server: ChildProcess;
 let url: string;
 beforeAll(async () => {
-  server = spawn(process.execPath, [script, '--serve', '0'], {
-    env: { ...process.env, NO_COLOR: '1' },
-  });
+  server = spawn(process.execPath, [script, '--serve', '0']);
   let output = '';
   url = await new Promise((resolve, reject) => {
     for (const stream of [server.stdout, server.stderr]) {
       stream?.on('data', (chunk) => {
         output += String(chunk);
-        const found = /http:\/\/127\.0\.0\.1:\d+\//.exec(output);
+        const found = /http:\/\/127\.0\.0\.1:\d+\//.exec(stripVTControlCharacters(output));
         if (found !== null) resolve(found[0]);
       });
     }

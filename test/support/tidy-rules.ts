@@ -213,7 +213,16 @@ const packages: Readonly<Record<string, Allowed>> = {
   'examples/grpc': ['@grpc/grpc-js', '@grpc/proto-loader'],
   'examples/guestbook': ['@hono/node-server', 'hono'],
   'examples/tokens': ['jose', 'kvorum'],
-  scripts: ['@grpc/proto-loader', 'commander', 'esbuild', 'pg', 'protobufjs', 'tar', 'valibot'],
+  scripts: [
+    '@grpc/proto-loader',
+    'commander',
+    'esbuild',
+    'github-slugger',
+    'pg',
+    'protobufjs',
+    'tar',
+    'valibot',
+  ],
   // knip checks that these are declared and used.
   test: anything,
   '.': ['vitest'],
