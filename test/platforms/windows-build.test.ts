@@ -41,7 +41,7 @@ test('the build and the archive work on Windows, in a folder with a space and an
 
   expect(folder.run(`node "${commands.npm}" run --silent build`)).toEqual({
     status: 0,
-    output: '',
+    output: 'Building Kvorum...\n',
   });
   expect(folder.run(String.raw`node bin\kvorum.js --version`).output).toMatch(/\d+\.\d+\.\d+/);
   const program = `import('kvorum').then(async ({ openKv }) => (await openKv('./data')).set(['a'], 1)).then(({ ok }) => console.log(ok))`;
