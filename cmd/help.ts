@@ -1,4 +1,4 @@
-/** The notes and examples that follow the options in each command's help. */
+/** The notes and examples in each command's help. */
 
 export const firstSteps = `Examples:
   kvorum up                                 # leave it running
@@ -6,8 +6,15 @@ export const firstSteps = `Examples:
   kvorum kv list users/
   kvorum help kv set                        # a command's options and examples`;
 
-export const exitCodeHelp = `
-Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not found, 4 check failed,
+export const globalFlagsHelp =
+  'Global flags (see kvorum --help): --endpoint, --token-file, --db, --json, …';
+
+export const manualHelp = `Manual:
+  kvorum help no-leader    # a section of the runbook; see kvorum help topics
+  kvorum help NOT_FOUND    # an error code
+  kvorum help keys         # how to write keys; likewise values`;
+
+export const exitCodeHelp = `Exit codes: 0 success, 1 other error, 2 invalid usage or configuration, 3 not found, 4 check failed,
 5 not authorized, 6 unavailable (nothing was written), 7 outcome unknown (the write may have happened),
 8 limit exceeded, 9 corruption, 10 violation found by sim, chaos or index verify,
 11 warning and 12 critical finding of doctor, 130 interrupted`;
@@ -21,7 +28,7 @@ With --regions, the leader is preferred in the order given, every region gets re
 names such as eu-north-1; any other region is 100 ms away. Clients, and nodes that you start yourself, have no delay.
 
 With --groups, the databases are spread over g1, g2, …, and a larger number at a later start adds groups. With --regions
-too, g1 spans all regions, g2 lies in the second, g3 in the third, and so on in a circle.
+too, g1 spans all regions, g2 lies in the second, g3 in the third, and so on in a circle, each with at most three nodes.
 
 If the cluster requires an admin token, pass it with --token-file.
 
@@ -132,6 +139,7 @@ With --leading-parts 1, an index on tasks/ has tasks/board1/7 under NAME/board1/
 may then read that part of the index, and --unique applies within each board.
 
 Writes go on during the build, and Ctrl-C does not stop it. If the index exists with this definition, it is kept.
+If the build fails, the command names the entries at fault, and exits with 1.
 
 Examples:
   kvorum index create users_by_email --on users/ --field email --unique
@@ -229,7 +237,7 @@ What JSON can't express is printed with a tag, and read back as the same value: 
 An object or array may have single quotes in place of all double quotes, which works in every shell: "{'name':'Ada'}".
 To store an object that looks like a tag, wrap it: {"$object":{"$bigint":"5"}}.`;
 
-const aboutKeys = 'For the key syntax, see kvorum kv --help.';
+const aboutKeys = 'For the syntax, see kvorum help keys and kvorum help values.';
 
 const aboutStaleness = `An eventual read returns what one node has applied so far. With --max-staleness, it includes every write that was
 acknowledged at least that long ago; with --at-least, that commit and all earlier ones. If the bound cannot be met

@@ -38,6 +38,10 @@ export class ProcessIo implements CommandIo {
     this.environment['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   }
 
+  get stdoutColumns(): number | undefined {
+    return process.stdout.columns || undefined;
+  }
+
   async writeOut(text: string | Uint8Array): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       process.stdout.write(text, (error) => {

@@ -2,7 +2,7 @@
  * Defines the `kvorum` command line with commander; the actions live in other files. Nothing here exits the process:
  * `runProgram` prints any failure and returns the exit code.
  */
-import { Command, CommanderError, Help, Option } from 'commander';
+import { Command, CommanderError, Option } from 'commander';
 import type { Clock } from '../base/clock.ts';
 import type { RandomBytes } from './access-token.ts';
 import { declareBench } from './bench/bench-options.ts';
@@ -27,6 +27,7 @@ import {
   requireTextOutput,
 } from './common/global-options.ts';
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
+import { isReadOnly, pathOf } from './common/hints.ts';
 import { needsSudo, withHostDefaults } from './common/host-defaults.ts';
 import type { HostDefaults } from './common/host-defaults.ts';
 import { indexCommand } from './index/index-commands.ts';
@@ -47,13 +48,16 @@ import { formatFailure, describeUsageError, requireKnownCommand } from './common
 import { isOffline, requireTlsForCa, warnOfUnusedDatabase } from './common/unused-options.ts';
 import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
+import { completionTimeout, listNames } from './completion/names.ts';
 import type { NodeConfig } from './config/config.ts';
 import { consoleCommand } from './console/command.ts';
 import { exitCodes } from './exit-codes.ts';
-import { benchHelp, exitCodeHelp, chaosHelp, firstSteps, simHelp, upHelp } from './help.ts';
+import { benchHelp, chaosHelp, simHelp, upHelp } from './help.ts';
 import { setupCommands } from './init/commands.ts';
 import { hasGarbledArgument } from './input/arguments.ts';
 import { expandHome } from './input/path.ts';
+import { helpCommand } from './manual/help-command.ts';
+import { arrangeHelp } from './manual/help-layout.ts';
 import { recoverCommand, resetAdminCommand } from './recover/commands.ts';
 import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
@@ -77,6 +81,10 @@ export type ProgramDeps = {
   readonly chaos: (options: RawChaosOptions) => Promise<number>;
 };
 
+/** The commands that write in one commit. Another command may fail after its first step. */
+const oneCommit =
+  /^(?:kv|queue (?:send|cancel|schedule)|db (?:create|drop)|token create|signing-key|issuer)/;
+
 /** Runs one command. `args` excludes the program name. Never throws on user error. */
 export async function runProgram(args: readonly string[], deps: ProgramDeps): Promise<number> {
   const run = new ProgramRun(deps);
@@ -84,8 +92,7 @@ export async function runProgram(args: readonly string[], deps: ProgramDeps): Pr
   try {
     if (hasGarbledArgument(args))
       throw new UsageError('an argument is not UTF-8; set the terminal or script to UTF-8');
-    if (args[0] === completionRequest)
-      await deps.io.writeOut(listCandidates(program, args.slice(1)));
+    if (args[0] === completionRequest) await run.complete(program, args.slice(1));
     else await program.parseAsync([...args], { from: 'user' });
     return run.exitCode;
   } catch (error) {
@@ -121,6 +128,7 @@ class ProgramRun {
   change: Change = 'entries';
   /** True if `--token-file` does not authenticate the command. */
   makesToken = false;
+  writesOnce = false;
 
   constructor(deps: ProgramDeps) {
     this.#deps = deps;
@@ -135,6 +143,7 @@ class ProgramRun {
         `gRPC endpoints, [https://]host:port[,…] (env: KVORUM_ENDPOINT, default: ${defaultEndpoints})`,
       )
       .addOption(choiceOption('--output <format>', 'output format (default: table)', outputFormats))
+      .addOption(new Option('--json', 'the same as --output json').implies({ output: 'json' }))
       .option(
         '--timeout <duration>',
         'timeout for each request, or each chunk of a list, such as 500ms (default: 5s)',
@@ -151,7 +160,6 @@ class ProgramRun {
       .option('--quiet', 'print only data and errors')
       .option('--no-color', 'disable colored output')
       .option('-v, --verbose', 'print more detail')
-      .addHelpText('after', exitCodeHelp)
       .exitOverride()
       .configureOutput({
         writeOut: (text) => {
@@ -162,7 +170,6 @@ class ProgramRun {
         // Commander also throws its errors, and `runProgram` prints them like other failures.
         outputError: () => undefined,
       })
-      .configureHelp({ showGlobalOptions: true })
       .helpCommand(false)
       .hook('preAction', (_, command) => warnOfUnusedDatabase(command, this.#deps.io))
       .hook('preAction', (root, command) => {
@@ -201,33 +208,29 @@ class ProgramRun {
         inOneGroup(scrubCommand, this.#run),
       ],
       'Measure and test:': [this.#benchCommand(), this.#simCommand(), this.#chaosCommand()],
-      'Get help:': [this.#helpCommand(program), completionCommand(this.#deps.io)],
+      'Get help:': [helpCommand(program, this.#deps.io), completionCommand(this.#deps.io)],
     };
     for (const [heading, commands] of Object.entries(groups))
       for (const command of commands)
         program.addCommand(inherit(command, program).helpGroup(heading));
-    // This follows `inherit`, so that it applies only to the top level.
-    program.configureHelp({ formatHelp: formatOverview });
+    arrangeHelp(program, this.#deps.io);
     // `start` reports unknown arguments together with its other errors. This must follow `inherit`, which resets it.
     startNode.allowExcessArguments();
     return program;
   }
 
-  #helpCommand(program: Command): Command {
-    return new Command('help')
-      .description('show help for a command')
-      .argument('[command...]', 'command name, such as kv set')
-      .action((names: readonly string[]) => {
-        let command = program;
-        for (const name of names) {
-          const next = command.commands.find((child) => child.name() === name);
-          if (next === undefined) {
-            throw new UsageError(`unknown command "${names.join(' ')}"; see kvorum --help`);
-          }
-          command = next;
-        }
-        command.outputHelp();
-      });
+  /** Prints nothing but candidates. If the cluster cannot be asked, there are none. */
+  async complete(program: Command, words: readonly string[]): Promise<void> {
+    const text = await listCandidates(program, words, async (kind, typed) => {
+      let names: readonly string[] = [];
+      program.setOptionValue('timeout', completionTimeout);
+      await this.#run(program, async (context) => {
+        names = await listNames(context, kind, typed);
+        return exitCodes.done;
+      }).catch(() => undefined);
+      return names;
+    });
+    await this.#deps.io.writeOut(text);
   }
 
   #upCommand(): Command {
@@ -354,6 +357,7 @@ class ProgramRun {
     const { options } = offline;
     const { endpoints, timeoutMs, database, caFile } = options;
     this.makesToken = makesToken;
+    this.writesOnce = !isReadOnly(command) && oneCommit.test(pathOf(command));
     const token = await findClientToken(tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
     if (!isOffline(command)) requireTlsForCa(options, token, io);
@@ -387,13 +391,6 @@ class ProgramRun {
       }
     }
   };
-}
-
-/** Commander puts the options first, but a new user looks for an example and the commands. */
-function formatOverview(program: Command, helper: Help): string {
-  const text = Help.prototype.formatHelp.call(helper, program, helper);
-  const [usage, description, options, ...groups] = text.trimEnd().split('\n\n');
-  return `${[usage, description, firstSteps, ...groups, options].join('\n\n')}\n`;
 }
 
 /** Copies the program's error handling and output settings to `command` and its subcommands. */

@@ -113,7 +113,7 @@ export function tokenCommand(run: Run): Command {
             command,
             async (context) => {
               const { database, tokenFile } = context.options;
-              return await createToken(context, {
+              const exitCode = await createToken(context, {
                 database,
                 isReadOnly,
                 isAdmin,
@@ -122,6 +122,12 @@ export function tokenCommand(run: Run): Command {
                 expiry: raw,
                 tokenFile: fromFile ?? tokenFile,
               });
+              // After the success, so that stderr of a failure is still one JSON object.
+              if (fromFile === undefined && tokenFile !== undefined)
+                context.output.note(
+                  `warning: the token in ${tokenFile} is now registered: in this command, --token-file is not your own token; write --from-file for a token to register, and KVORUM_TOKEN_FILE for your own`,
+                );
+              return exitCode;
             },
             { makesToken: fromFile === undefined },
           );

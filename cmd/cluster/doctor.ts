@@ -1,5 +1,5 @@
 /** The `doctor` command: prints what is wrong with a cluster, the most urgent first. */
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { KvorumError } from '../../base/errors.ts';
 import { diagnose, examine, viewGroups } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
@@ -9,10 +9,10 @@ import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { findIdleSchedules } from './idle-schedules.ts';
 import { requireResponse } from './require-response.ts';
-import type { GlobalOptions } from '../common/global-options.ts';
+import { paint, wrap } from '../common/terminal-text.ts';
+import type { Terminal } from '../common/terminal-text.ts';
 
-const runbook = 'docs/operations/runbook.md';
-const colors = { critical: 31, warning: 33, note: 36 } as const;
+const colors = { critical: 'red', warning: 'yellow', note: 'cyan' } as const;
 
 const help = `
 Checks the quorum, regions, lag, disks, clocks, versions, ports, backups, certificates and schedules. It changes nothing,
@@ -28,7 +28,6 @@ Examples:
 export function doctorCommand(run: Run): Command {
   return new Command('doctor')
     .description('examine the cluster, and say what is wrong and how to fix it')
-    .addOption(new Option('--json', 'the same as --output json').implies({ output: 'json' }))
     .addHelpText('after', help)
     .action((_: unknown, command: Command) => run(command, runDoctor));
 }
@@ -74,26 +73,26 @@ async function tryStrongRead(client: Context['client']): Promise<boolean> {
 function formatDiagnosis(
   { findings, unexamined }: Diagnosis,
   summary: string,
-  { color }: GlobalOptions,
+  terminal: Terminal,
 ): string {
   const skipped = unexamined.map(({ what, reason }) => plain(`not examined: ${what} (${reason})`));
   return [
-    ...findings.map((finding) => formatFinding(finding, color)),
-    [summary, ...skipped].join('\n'),
+    ...findings.map((finding) => formatFinding(finding, terminal)),
+    [summary, ...skipped].flatMap((line) => wrap(line, terminal.columns)).join('\n'),
   ].join('\n\n');
 }
 
-function formatFinding(finding: Finding, color: boolean): string {
-  const { severity, problem, remedy, command } = finding;
+function formatFinding(finding: Finding, terminal: Terminal): string {
+  const { severity, problem, remedy, command, runbook } = finding;
   const label = severity.toUpperCase().padEnd(10);
+  const width = (terminal.columns ?? Infinity) - label.length;
   const lines = [
-    problem,
-    remedy,
-    ...(command === null ? [] : [`$ ${command}`]),
-    `see ${runbook}#${finding.runbook}`,
+    ...[problem, remedy].flatMap((text) => wrap(plain(text), width)),
+    // A command stays on one line, so that it can be copied.
+    ...(command === null ? [] : [plain(`$ ${command}`)]),
+    `see kvorum help ${runbook}`,
   ];
-  const body = lines.map(plain).join(`\n${' '.repeat(label.length)}`);
-  return (color ? `\u001B[${colors[severity]}m${label}\u001B[39m` : label) + body;
+  return paint(label, colors[severity], terminal) + lines.join(`\n${' '.repeat(label.length)}`);
 }
 
 function summarize({ findings }: Diagnosis): string {

@@ -1,5 +1,5 @@
 /** Declares `cluster regions`, `cluster prefer-leader` and `cluster read-leases`. */
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { regionsMax } from '../../base/region.ts';
 import type { Run } from '../common/context.ts';
 import { parseRegion } from '../config/cluster-settings.ts';
@@ -40,11 +40,7 @@ Examples:
 type RawOptions = Partial<PlacementOptions>;
 
 export function regionCommands(run: Run): readonly Command[] {
-  return [regionsCommand, preferCommand, leasesCommand].map((declare) =>
-    declare(run).addOption(
-      new Option('--json', 'the same as --output json').implies({ output: 'json' }),
-    ),
-  );
+  return [regionsCommand, preferCommand, leasesCommand].map((declare) => declare(run));
 }
 
 function regionsCommand(run: Run): Command {

@@ -11,12 +11,13 @@ import {
 } from '../../tools/doctor/index.ts';
 import type { Context, Run } from '../common/context.ts';
 import { CommandError } from '../common/errors.ts';
+import { wrap } from '../common/terminal-text.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { describeMove, moveToJson } from '../group/group-list.ts';
 import { readGroupOption, requireGroup } from '../group/group-option.ts';
 import { statusHelp } from '../help.ts';
 import { requireResponse } from './require-response.ts';
-import { formatView, showView, viewToJson } from './status.ts';
+import { formatView, paintState, showView, viewToJson } from './status.ts';
 
 export function statusCommand(run: Run): Command {
   return new Command('status')
@@ -57,17 +58,19 @@ async function showGroups(
     findings.length === 0 && healths.every((each) => each === 'healthy') ? 'healthy' : impaired;
   const blocks = groups.map(({ name, view }) =>
     view.members.length === 0
-      ? `group ${name}  ${view.waiting ? describeWaits(view.waiting) : 'unreachable'}`
+      ? `group ${name}  ${view.waiting ? describeWaits(view.waiting) : paintState('unreachable', options)}`
       : formatView(view, options),
   );
   const summary = [
-    `cluster ${health}`,
+    `cluster ${paintState(health, options)}`,
     ...groups
       .filter(({ state }) => state === 'draining')
       .map(({ name }) => `removing group ${name}`),
     ...(overview?.moves.map(describeMove) ?? ['no node listed the moves']),
-    ...findings.map(({ severity, problem }) => `${severity.toUpperCase()} ${problem}`),
-  ];
+    ...findings.map(
+      ({ severity, problem }) => `${paintState(severity.toUpperCase(), options)} ${problem}`,
+    ),
+  ].flatMap((line) => wrap(line, options.columns));
   await output.printResult([...blocks, summary.join('\n')].join('\n\n'), {
     ...viewToJson(views.view),
     health,

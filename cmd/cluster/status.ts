@@ -24,6 +24,8 @@ import type { ExitCode } from '../exit-codes.ts';
 import { backupToJson, describeBackup } from '../backup/continuous/status.ts';
 import { CommandError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
+import { paint, wrap } from '../common/terminal-text.ts';
+import type { Color, Terminal } from '../common/terminal-text.ts';
 import { formatRegions, regionsToJson } from './regions.ts';
 import { requireResponse } from './require-response.ts';
 
@@ -51,7 +53,7 @@ export async function showView({ output, options }: Context, view: ClusterView):
 }
 
 /** Formats a summary line, a table of members, any warnings and the regions, without a trailing newline. */
-export function formatView(view: ClusterView, options: { readonly color: boolean }): string {
+export function formatView(view: ClusterView, options: Terminal): string {
   const hasRegions = geographyOf(view).isConfigured;
   const columns = ['ROLE', 'STATE', 'LAG', 'FSYNC p99', 'DISK', 'VERSION', 'GRPC'];
   const header = ['NODE', ...(hasRegions ? ['REGION'] : []), ...columns];
@@ -66,21 +68,50 @@ export function formatView(view: ClusterView, options: { readonly color: boolean
   const snapshots = view.members.flatMap(({ name, status }) =>
     status?.health?.snapshot ? `${name} ${describeSnapshot(status.health.snapshot)}` : [],
   );
-  const warnings = warningsOf(view).map(({ node, message }) => `WARNING ${node}: ${message}`);
-  return [
-    summarize(view),
-    formatTable(header, rows, options),
+  const warnings = warningsOf(view).map(
+    ({ node, message }) => `${paintState('WARNING', options)} ${node}: ${message}`,
+  );
+  const notes = [
     ...cutOff,
     ...snapshots,
     ...waitingNodesOf(view).map(describeWait),
     ...describeUpgrade(view),
     ...describeBackup(backupOf(view)),
     ...warnings,
+  ];
+  return [
+    ...wrap(summarize(view, options), options.columns),
+    formatTable(header, rows, {
+      ...options,
+      colorOf: (cell, heading) => (heading === 'STATE' ? colorOfState(cell) : undefined),
+    }),
+    ...notes.flatMap((note) => wrap(note, options.columns)),
     ...(hasRegions ? ['', formatRegions(view, options)] : []),
   ].join('\n');
 }
 
-function summarize(view: ClusterView): string {
+/** Every other state is a warning. */
+const stateColors = new Map<string, Color>([
+  ['healthy', 'green'],
+  ['ok', 'green'],
+  ['unavailable', 'red'],
+  ['unreachable', 'red'],
+  ['cut off', 'red'],
+  ['diverged', 'red'],
+  ['disk stalled', 'red'],
+  ['CRITICAL', 'red'],
+  ['NOTE', 'cyan'],
+]);
+
+function colorOfState(state: string): Color {
+  return stateColors.get(state) ?? 'yellow';
+}
+
+export function paintState(state: string, terminal: Terminal): string {
+  return paint(state, colorOfState(state), terminal);
+}
+
+function summarize(view: ClusterView, terminal: Terminal): string {
   const { leader } = view;
   const any = leader ?? view.members.find(({ status }) => status !== undefined)?.status;
   const id = any?.clusterId === undefined ? 'unknown' : `${any.clusterId.slice(0, 8)}…`;
@@ -88,7 +119,7 @@ function summarize(view: ClusterView): string {
   const uncompared = leader?.divergence.uncomparedCount ?? 0;
   const clock = leader?.clock;
   return [
-    `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${describeHealth(view)}`,
+    `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${paintState(describeHealth(view), terminal)}`,
     `term ${any?.term ?? '–'}  leader ${leader?.name ?? 'none'}`,
     `commit ${any?.commitIndex ?? '–'}`,
     `tolerates ${countOf(tolerated, 'failure')}`,

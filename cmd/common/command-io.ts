@@ -5,6 +5,8 @@ import type { ValueInput } from '../kv/value-syntax.ts';
 export interface CommandIo extends ValueInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly stdoutIsTerminal: boolean;
+  /** The width of the terminal, if stdout is one and reports it. */
+  readonly stdoutColumns: number | undefined;
   readonly stdinIsTerminal: boolean;
   /** For input that is too large for `readStdin`. */
   streamStdin(): AsyncIterable<Uint8Array>;

@@ -15,11 +15,13 @@ export class CommandError extends Error {
   override readonly name = 'CommandError';
   readonly exitCode: ExitCode;
   readonly code: string;
+  readonly hint: string | undefined;
 
-  constructor(message: string, options: { readonly exitCode: ExitCode; readonly code: string }) {
+  constructor(message: string, options: Pick<Failure, 'exitCode' | 'code' | 'hint'>) {
     super(message);
     this.exitCode = options.exitCode;
     this.code = options.code;
+    this.hint = options.hint;
   }
 }
 
@@ -41,6 +43,8 @@ export type Failure = {
   readonly outcome?: 'not-applied' | 'unknown';
   /** The index that the error is about. */
   readonly index?: string;
+  /** Follows the message in text, and is left out of JSON. */
+  readonly hint?: string | undefined;
 };
 
 /** Advice for a write with an unknown outcome, by what the command changes. */
@@ -100,6 +104,8 @@ type FailureOptions = {
   /** Defaults to 'entries'. */
   readonly change?: Change;
   readonly makesToken?: boolean;
+  /** True if the command writes in one commit, so that a request which was not applied leaves nothing half done. */
+  readonly writesOnce?: boolean;
 };
 
 /** Converts anything that a command threw into a message and an exit code. */
@@ -108,7 +114,8 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
     return { code: 'USAGE', message: error.message, exitCode: exitCodes.usage };
   }
   if (error instanceof CommandError) {
-    return { code: error.code, message: error.message, exitCode: error.exitCode };
+    const { code, message, exitCode, hint } = error;
+    return { code, message, exitCode, hint };
   }
   if (error instanceof InterruptedError) {
     const { interrupted } = changes[options.change ?? 'entries'];
@@ -117,7 +124,8 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
   }
   if (error instanceof KvorumError) {
     const { index } = error;
-    return { ...describeKvorumError(error, options), ...(index !== undefined && { index }) };
+    const failure = describeKvorumError(error, options);
+    return { ...failure, ...(index !== undefined && { index }), hint: hintFor(failure, options) };
   }
   return { code: 'OTHER', message: reasonOf(error), exitCode: exitCodes.otherError };
 }
@@ -146,6 +154,14 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
     };
   }
   return { code, message, exitCode, outcome };
+}
+
+function hintFor({ code, outcome }: Failure, options: FailureOptions): string | undefined {
+  if (options.makesToken === true && (code === 'UNAUTHENTICATED' || code === 'ALREADY_EXISTS'))
+    return 'with --from-file, --token-file is your own token';
+  if (!['NO_LEADER', 'DEADLINE_EXCEEDED', 'OUTCOME_UNKNOWN'].includes(code)) return undefined;
+  const isUnwritten = options.writesOnce === true && outcome !== 'unknown';
+  return `${isUnwritten ? 'nothing was written; ' : ''}to find the cause, run kvorum doctor`;
 }
 
 function messageOf(error: KvorumError, { makesToken = false }: FailureOptions): string {

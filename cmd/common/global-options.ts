@@ -7,20 +7,20 @@ import { dayMs, parseDuration } from '../input/duration.ts';
 import { parseList, valuesOf } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
 import { UsageError } from './errors.ts';
+import type { Terminal } from './terminal-text.ts';
 
 export const outputFormats = ['table', 'json', 'ndjson', 'raw'] as const;
 export type OutputFormat = (typeof outputFormats)[number];
 
 export const defaultEndpoints = '127.0.0.1:4513,127.0.0.1:4523,127.0.0.1:4533';
 
-export type GlobalOptions = {
+export type GlobalOptions = Terminal & {
   /** host:port, or https://host:port. */
   readonly endpoints: readonly string[];
   readonly format: OutputFormat;
   readonly timeoutMs: number;
   /** Prints only data and errors. */
   readonly quiet: boolean;
-  readonly color: boolean;
   readonly verbose: boolean;
   /** File with the caller's token. */
   readonly tokenFile: string | undefined;
@@ -42,14 +42,14 @@ export type RawGlobalOptions = {
   readonly db?: string;
 };
 
+type Io = {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly stdoutIsTerminal: boolean;
+  readonly stdoutColumns?: number | undefined;
+};
+
 /** Throws one `UsageError` that lists every invalid option. */
-export function readGlobalOptions(
-  raw: RawGlobalOptions,
-  io: {
-    readonly environment: Readonly<Record<string, string | undefined>>;
-    readonly stdoutIsTerminal: boolean;
-  },
-): GlobalOptions {
+export function readGlobalOptions(raw: RawGlobalOptions, io: Io): GlobalOptions {
   const { environment } = io;
   const { endpoint, output, timeout, db } = valuesOf({
     endpoint: parseList(
@@ -70,7 +70,15 @@ export function readGlobalOptions(
     // An empty variable counts as unset.
     caFile: raw.tlsCa ?? (environment['KVORUM_TLS_CA'] || undefined),
     database: db,
-    color: (raw.color ?? true) && io.stdoutIsTerminal && (environment['NO_COLOR'] ?? '') === '',
+    ...readTerminal(raw, io),
+  };
+}
+
+export function readTerminal({ color = true }: RawGlobalOptions, io: Io): Terminal {
+  if (!io.stdoutIsTerminal) return { color: false };
+  return {
+    color: color && (io.environment['NO_COLOR'] ?? '') === '',
+    columns: io.stdoutColumns ?? Infinity,
   };
 }
 

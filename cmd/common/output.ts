@@ -10,7 +10,11 @@ import { formatChanges } from '../kv/change-display.ts';
 import { formatKey } from '../kv/key-syntax.ts';
 import type { CommandIo } from './command-io.ts';
 import type { GlobalOptions } from './global-options.ts';
+import { columnWidths, fitColumns, formatRow } from './table.ts';
+import { bold } from './terminal-text.ts';
 import { valueToRaw, valueToText } from '../kv/value-display.ts';
+
+export { formatTable } from './table.ts';
 
 /** Values are truncated to this length on a terminal, but never in a pipe. */
 const terminalValueCharactersMax = 100;
@@ -131,6 +135,8 @@ export class Output {
       await this.#io.writeOut(`\n],${rest.slice(1)}\n`);
     } else if (cursor !== '') {
       this.note(`more: --cursor ${cursor}`);
+    } else if (this.#entryCount === 0 && this.#io.stdoutIsTerminal) {
+      this.note('no entries');
     }
   }
 
@@ -146,13 +152,15 @@ export class Output {
       ...(primaryKey === undefined ? [] : [formatKey(this.#decodeKey(primaryKey))]),
     ]);
     const first = this.#widths === undefined;
-    this.#widths ??= columnWidths([header, ...rows]).map((width) => Math.min(width, 120));
-    const widths = this.#widths;
-    const lines = rows.map((row) => `${formatRow(row, widths)}\n`).join('');
-    const head =
-      first && !this.#options.quiet
-        ? `${bold(formatRow(header, widths), this.#options.color)}\n`
-        : '';
+    const options = this.#options;
+    const all = [header, ...rows];
+    // A terminal shortens what exceeds its column, so there a later chunk may widen a column.
+    if (options.columns !== undefined) this.#widths = columnWidths(all, this.#widths);
+    this.#widths ??= columnWidths(all).map((width) => Math.min(width, 120));
+    const widths = fitColumns(header, rows, this.#widths, options);
+    const format = (row: readonly string[]): string => formatRow(row, header, widths, options);
+    const lines = rows.map((row) => `${format(row)}\n`).join('');
+    const head = first && !options.quiet ? `${bold(format(header), options)}\n` : '';
     await this.#io.writeOut(head + lines);
   }
 
@@ -190,50 +198,4 @@ function readAtToJson(readAt: ReadAt | undefined): Readonly<Record<string, unkno
     }),
     ...(stalenessMs !== undefined && { stalenessMs }),
   };
-}
-
-/** Formats a table with a header, without a trailing newline. */
-export function formatTable(
-  header: readonly string[],
-  rows: readonly (readonly string[])[],
-  options: { readonly color: boolean },
-): string {
-  const widths = columnWidths([header, ...rows]);
-  return [
-    bold(formatRow(header, widths), options.color),
-    ...rows.map((row) => formatRow(row, widths)),
-  ].join('\n');
-}
-
-function bold(text: string, color: boolean): string {
-  return color ? `\u001B[1m${text}\u001B[22m` : text;
-}
-
-function columnWidths(rows: readonly (readonly string[])[]): readonly number[] {
-  const widths: number[] = [];
-  for (const row of rows) {
-    for (const [column, cell] of row.entries()) {
-      widths[column] = Math.max(widths[column] ?? 0, displayWidth(cell));
-    }
-  }
-  return widths;
-}
-
-function formatRow(cells: readonly string[], widths: readonly number[]): string {
-  return cells
-    .map(
-      (cell, column) => cell + ' '.repeat(Math.max(0, (widths[column] ?? 0) - displayWidth(cell))),
-    )
-    .join('  ')
-    .trimEnd();
-}
-
-/** East Asian characters and emoji, which take two terminal cells. */
-const wideCharacter =
-  /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFE30-\uFE6F\uFF00-\uFF60\uFFE0-\uFFE6]|\p{Emoji_Presentation}/gu;
-
-/** Returns the width of `text` in terminal cells. Combining marks take none. */
-function displayWidth(text: string): number {
-  const narrow = text.replace(/\p{Mn}/gu, '').replace(wideCharacter, '..');
-  return narrow.length;
 }

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { CommandIo } from './command-io.ts';
 import { UsageError } from './errors.ts';
 import type { GlobalOptions, RawGlobalOptions } from './global-options.ts';
+import { pathOf } from './hints.ts';
 
 /** The commands that use `--db`, or refuse it. */
 const takesDatabase =
@@ -40,8 +41,4 @@ export function requireTlsForCa(
   const problem = `${source} is set, but no endpoint uses TLS; write https://HOST:PORT, or remove ${source} to send clear text`;
   if (isFlag || token !== undefined) throw new UsageError(problem);
   if (!quiet) io.writeError(`warning: ${problem}\n`);
-}
-
-function pathOf(command: Command): string {
-  return command.parent === null ? '' : `${pathOf(command.parent)} ${command.name()}`.trim();
 }

@@ -9,7 +9,8 @@ import type { ExitCode } from '../exit-codes.ts';
 import { openSource, replaceFile } from './blob-files.ts';
 import { hexOf } from './change-display.ts';
 import { parseKey } from './key-syntax.ts';
-import { encode, notFound } from './kv-context.ts';
+import { encode } from './kv-context.ts';
+import { keysNotFound, notingAbsentKeys } from './similar-keys.ts';
 
 /** `file` is a path, or - for standard input or output. */
 type BlobRequest = { readonly key: string; readonly file: string };
@@ -41,7 +42,7 @@ export async function blobGet(
       found ??= head;
       await write(data);
     }
-    if (found === undefined) throw notFound(`not found: ${key}`);
+    if (found === undefined) throw await keysNotFound(context, [key], readOptions);
     return { versionstamp: hexOf(found.versionstamp), bytes: found.bytes };
   };
   if (file === '-') {
@@ -54,10 +55,12 @@ export async function blobGet(
 }
 
 export async function blobDelete(context: Context, text: string): Promise<ExitCode> {
-  const key = encode(parseKey(text));
-  const versionstamp = await replaceBlob(context, { kind: 'delete', key });
-  await context.output.printResult(versionstamp, { ok: true, versionstamp });
-  return exitCodes.done;
+  const key = parseKey(text);
+  return await notingAbsentKeys(context, [key], async () => {
+    const versionstamp = await replaceBlob(context, { kind: 'delete', key: encode(key) });
+    await context.output.printResult(versionstamp, { ok: true, versionstamp });
+    return exitCodes.done;
+  });
 }
 
 /** Also deletes the chunks that a blob has if it is stored as ordinary entries. Returns the versionstamp. */

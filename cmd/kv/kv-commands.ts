@@ -6,6 +6,7 @@ import { countHelp, getHelp, keyHelp, listHelp, watchHelp, watchListHelp } from 
 import { UsageError } from '../common/errors.ts';
 import { kvChanges, kvCount, kvGet, kvList, kvWatch, kvWatchList } from './kv-reads.ts';
 import type { ChangesSelection, PageSelection, Selection } from './kv-reads.ts';
+import type { RawRange } from './range-syntax.ts';
 import { withReadOptions, parseReadOptions, type RawReadOptions } from './read-options.ts';
 import { writeCommands, type KvDeps } from './write-commands.ts';
 
@@ -79,12 +80,13 @@ function watchListCommand(run: Run): Command {
     .option('--with-primary-key', 'in an index, show the key under which each entry is stored')
     .action(async (prefix: string | undefined, options: PageSelection, command: Command) => {
       const { signal, onInterrupt } = interruptible();
-      const selection = { ...options, prefix };
+      const selection = { ...options, prefix: choosePrefix(prefix, options) };
       await run(command, (context) => kvWatchList(context, selection, signal), { onInterrupt });
     });
 }
 
 type RawSelection = RawReadOptions & {
+  readonly prefix?: string;
   readonly start?: string;
   readonly end?: string;
   readonly limit?: string;
@@ -96,6 +98,7 @@ type RawSelection = RawReadOptions & {
 function withPageOptions(command: Command): Command {
   return command
     .argument('[prefix]', 'key prefix, such as users/ (default: all keys)')
+    .option('--prefix <prefix>', 'the same as the argument')
     .option('--start <key>', 'first key of the range')
     .option('--end <key>', 'end of the range (exclusive)')
     .option('--limit <count>', 'maximum number of entries')
@@ -122,7 +125,13 @@ function interruptible(): { readonly signal: AbortSignal; readonly onInterrupt: 
   };
 }
 
-function toSelection(prefix: string | undefined, raw: RawSelection): Selection {
+function choosePrefix(argument: string | undefined, { prefix }: RawRange): string | undefined {
+  if (argument === undefined || prefix === undefined) return argument ?? prefix;
+  throw new UsageError('give the prefix either as an argument or with --prefix');
+}
+
+function toSelection(argument: string | undefined, raw: RawSelection): Selection {
+  const prefix = choosePrefix(argument, raw);
   const { start, end, limit, cursor, reverse = false, keysOnly = false } = raw;
   return { prefix, start, end, limit, cursor, reverse, keysOnly, ...parseReadOptions(raw) };
 }

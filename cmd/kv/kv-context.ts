@@ -25,6 +25,6 @@ export function encodeRange(range: PartsRange): KeyRange {
   return mapRange({ ...range, prefix }, encode);
 }
 
-export function notFound(message: string): CommandError {
-  return new CommandError(message, { exitCode: exitCodes.notFound, code: 'NOT_FOUND' });
+export function notFound(message: string, hint?: string): CommandError {
+  return new CommandError(message, { exitCode: exitCodes.notFound, code: 'NOT_FOUND', hint });
 }

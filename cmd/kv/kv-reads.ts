@@ -11,10 +11,11 @@ import { valueOf } from '../input/parsed.ts';
 import { hexOf } from './change-display.ts';
 import { warnOfSkippedIndex } from './index-ranges.ts';
 import { parseKey } from './key-syntax.ts';
-import { encode, encodeRange, notFound } from './kv-context.ts';
+import { encode, encodeRange } from './kv-context.ts';
 import { parseRange } from './range-syntax.ts';
 import type { RawRange } from './range-syntax.ts';
 import { parseVersionstamp } from './read-options.ts';
+import { keysNotFound } from './similar-keys.ts';
 
 /** The timeout is per page, because output through a slow pipe may take arbitrarily long. */
 const perPage = { timeoutOf: 'page' } as const;
@@ -28,14 +29,14 @@ export async function kvGet(
   await context.output.printGet(entries, readAt);
   const missing = request.keys.filter((_, at) => entries[at]?.versionstamp === undefined);
   if (missing.length === 0) return exitCodes.done;
-  throw notFound(`not found: ${missing.join(' ')}`);
+  throw await keysNotFound(context, missing, request);
 }
 
 export async function kvShowExpiry(context: Context, text: string): Promise<ExitCode> {
   const key = parseKey(text);
   const options = { consistency: 'strong', withExpiry: true } as const;
   const [entry] = (await context.client.read([encode(key)], options)).entries;
-  if (entry?.versionstamp === undefined) throw notFound(`not found: ${text}`);
+  if (entry?.versionstamp === undefined) throw await keysNotFound(context, [text]);
   const expireAt = typeof entry.expireAtMs === 'number' ? formatTime(entry.expireAtMs) : null;
   const json = { key: keyToJson(key), versionstamp: hexOf(entry.versionstamp), expireAt };
   await context.output.printResult(expireAt ?? 'never', json);

@@ -16,6 +16,7 @@ import { encode, encodeRange, notFound } from './kv-context.ts';
 import { countEntries } from './kv-reads.ts';
 import { describeRange } from './range-syntax.ts';
 import type { PartsRange } from './range-syntax.ts';
+import { describeSimilar, notingAbsentKeys } from './similar-keys.ts';
 import { valueToText } from './value-display.ts';
 import { encodeOperand, readValue } from './value-syntax.ts';
 import type { OperandType, ValueType } from './value-syntax.ts';
@@ -46,16 +47,16 @@ export async function kvDelete(
   { dryRun = false }: Consent = {},
 ): Promise<ExitCode> {
   const keys = texts.map(parseKey);
-  if (!dryRun)
-    return await commit(
-      context,
-      keys.map((key) => ({ kind: 'delete', key })),
-    );
+  if (!dryRun) {
+    const steps = keys.map((key) => ({ kind: 'delete', key }) as const);
+    return await notingAbsentKeys(context, keys, async () => await commit(context, steps));
+  }
   const encoded = keys.map(encode);
   const { entries } = await context.client.read(encoded, { consistency: 'strong' });
   const found = entries.filter(({ versionstamp }) => versionstamp !== undefined);
   const count = new Set(found.map(({ key }) => hexOf(key))).size;
-  return await printDryRun(context, `permanently delete ${countOf(count, 'entry')}`, count);
+  const preview = `permanently delete ${countOf(count, 'entry')}`;
+  return await notingAbsentKeys(context, keys, () => printDryRun(context, preview, count));
 }
 
 export async function kvDeleteRange(
@@ -182,7 +183,13 @@ async function commit(context: Context, steps: readonly AtomicStep[]): Promise<E
   }
   const { failedChecks, missingEntries = [] } = result;
   if (failedChecks.length === 0) {
-    throw notFound(`not found, nothing was changed: ${keysAt(mutationSteps, missingEntries)}`);
+    const missing = mutationSteps.flatMap((step, at) =>
+      'key' in step && missingEntries.includes(at) ? [step.key] : [],
+    );
+    throw notFound(
+      `not found, nothing was changed: ${keysAt(mutationSteps, missingEntries)}`,
+      await describeSimilar(context, missing),
+    );
   }
   throw checkFailed('a check failed', keysAt(checkSteps, failedChecks));
 }

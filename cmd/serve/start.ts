@@ -4,6 +4,7 @@ import { reasonOf } from '../../base/errors.ts';
 import { readTokenFiles } from '../access-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { UsageError } from '../common/errors.ts';
+import { maySuggestSetting } from '../common/hints.ts';
 import { resolveNodeConfig } from '../config/config.ts';
 import type { NodeConfig } from '../config/config.ts';
 import type { SettingOrigin } from '../config/config-sources.ts';
@@ -71,7 +72,7 @@ export async function start(
 }
 
 function describeExcess(argument: string): string {
-  const flags = nodeSettings.map(({ name }) => `--${name}`);
+  const flags = nodeSettings.map(({ name }) => `--${name}`).filter(maySuggestSetting);
   const hint = argument.startsWith('--') ? suggest(argument.replace(/=.*/s, ''), flags) : '';
   return `${argument}: unknown option${hint || '; see kvorum start --help'}`;
 }

@@ -207,6 +207,7 @@ tests:
             exp_annotations:
               summary: A message in the queue "mail" of shop has been due for 17m 0s.
               runbook: docs/operations/runbook.md#a-queue-backs-up
+              help: kvorum help a-queue-backs-up
 
   - name: the disk becomes slow
     interval: 1m

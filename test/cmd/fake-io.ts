@@ -5,6 +5,7 @@ import type { CommandIo } from '../../cmd/common/command-io.ts';
 export class FakeIo implements CommandIo {
   environment: Readonly<Record<string, string | undefined>> = {};
   stdoutIsTerminal = false;
+  stdoutColumns: number | undefined;
   stdinIsTerminal = false;
   /** Contents by path. */
   readonly files = new Map<string, string>();

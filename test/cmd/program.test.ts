@@ -382,6 +382,8 @@ test('every kv command reaches the cluster', async () => {
       maxStalenessMs: 500,
       atLeastVersionstamp: Buffer.alloc(10),
     },
+    // The delete looks for absent keys.
+    { consistency: 'strong' },
   ]);
   expect(
     run.client.writes.map(({ checks, mutations }) => [checks.length, mutations.length]),

@@ -1,8 +1,9 @@
 /** Generates the references of the commands and settings from their help texts. `npm run docs` rewrites the pages. */
 import { Help } from 'commander';
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import { expect, test } from 'vitest';
 import { nodeSettings } from '../../cmd/config/settings.ts';
+import { notesOf } from '../../cmd/manual/help-layout.ts';
 import { expectGenerated } from '../support/generated-docs.ts';
 import { declareCommands, descendantsOf, nameOf } from './command-tree.ts';
 
@@ -15,7 +16,7 @@ const linkTo = (command: Command): string =>
 /** Turns plain text into Markdown, with flags and variables as code. */
 function prose(text: string): string {
   return text.replaceAll(
-    /`[^`]*`|(kvorum \w+ --help|--output (?:json|ndjson|raw)|(?<![\w-])--[a-z][a-z\d-]*|\b[A-Z]+_[A-Z_]+)|([<*\\$])/g,
+    /`[^`]*`|(kvorum help (?:keys|values)|kvorum \w+ --help|--output (?:json|ndjson|raw)|(?<![\w-])--[a-z][a-z\d-]*|\b[A-Z]+_[A-Z_]+)|([<*\\$])/g,
     (all, code?: string, special?: string) => {
       if (code !== undefined) return `\`${all}\``;
       return special === undefined ? all : `\\${all}`;
@@ -35,37 +36,60 @@ function listOf(commands: readonly Command[]): string {
   return tableOf(['Command', 'What it does'], rows);
 }
 
-function flagsOf(command: Command, omitted: readonly string[] = []): string {
-  const rows = command.options
-    .filter((option) => !option.hidden && !omitted.includes(option.name()))
-    .map((option) => [
-      `\`${option.flags}\``,
-      prose(help.optionDescription(option)) + (option.mandatory ? ' (required)' : ''),
-    ]);
-  return tableOf(['Flag', 'Meaning'], rows);
+const rowOf = (option: Option): readonly string[] => [
+  `\`${option.flags}\``,
+  prose(help.optionDescription(option)) + (option.mandatory ? ' (required)' : ''),
+];
+
+const flagsOf = (options: readonly Option[]): string =>
+  tableOf(['Flag', 'Meaning'], options.map(rowOf));
+
+function optionsOf(command: Command): readonly Option[] {
+  const settings = nameOf(command) === 'kvorum start' ? nodeSettings.map(({ name }) => name) : [];
+  return command.options.filter((option) => !option.hidden && !settings.includes(option.name()));
 }
 
-/** Returns the text that follows the options in the command's help. Its indented lines become code blocks. */
-function notesOf(command: Command): string {
-  let text = '';
-  command.configureHelp({ formatHelp: () => '' });
-  command.configureOutput({ writeOut: (chunk) => void (text += chunk) }).outputHelp();
-  return text
-    .split(/((?:^ {2}.*\n)+)/m)
-    .map((part, at) =>
-      at % 2 === 0 ? prose(part.trim()) : `\`\`\`text\n${part.replaceAll(/^ {2}/gm, '')}\`\`\``,
+const isSame = (a: Option, b: Option): boolean => rowOf(a).join() === rowOf(b).join();
+const allOptions = descendantsOf(program).flatMap(optionsOf);
+const usesOf = (option: Option): number => allOptions.filter((each) => isSame(each, option)).length;
+
+/** Of each flag, the most common meaning, if three commands have it. */
+const sharedOptions = allOptions
+  .filter((option) => usesOf(option) >= 3)
+  .toSorted((a, b) => a.name().localeCompare(b.name(), 'en') || usesOf(b) - usesOf(a))
+  .filter((option, at, all) => option.long !== all[at - 1]?.long);
+const isShared = (option: Option): boolean => sharedOptions.some((each) => isSame(each, option));
+
+/** Leaves out the paragraphs that an earlier command has. Indented lines become code blocks. */
+function formatNotes(command: Command): string {
+  const all = descendantsOf(program);
+  const earlier = new Set(all.slice(0, all.indexOf(command)).flatMap(notesOf));
+  return notesOf(command)
+    .filter((paragraph) => !earlier.has(paragraph))
+    .flatMap((paragraph) =>
+      `${paragraph}\n`
+        .split(/((?:^ {2}.*\n)+)/m)
+        .map((part, at) =>
+          at % 2 === 0 ? prose(part.trim()) : `\`\`\`text\n${part.replaceAll(/^ {2}/gm, '')}\`\`\``,
+        ),
     )
     .filter((part) => part !== '')
     .join('\n\n');
 }
 
 function sectionOf(command: Command): string {
-  const isStart = nameOf(command) === 'kvorum start';
+  const options = optionsOf(command);
+  const shared = options.filter(isShared).map(({ long }) => `\`${long}\``);
+  const subcommands = command.commands.map(
+    (child) => `[\`${child.name()}\`](#${nameOf(child).replaceAll(' ', '-')})`,
+  );
   return [
     `${command.parent === program ? '##' : '###'} ${nameOf(command)}`,
     `${prose(command.description()).replace(/^./, (first) => first.toUpperCase())}.`,
-    `\`\`\`text\n${help.commandUsage(command)}\n\`\`\``,
-    listOf(command.commands),
+    command.registeredArguments.length > 0
+      ? `\`\`\`text\n${help.commandUsage(command)}\n\`\`\``
+      : '',
+    subcommands.length > 0 ? `Commands: ${subcommands.join(', ')}.` : '',
     tableOf(
       ['Argument', 'Meaning'],
       command.registeredArguments.map((one) => [
@@ -73,11 +97,12 @@ function sectionOf(command: Command): string {
         prose(help.argumentDescription(one)),
       ]),
     ),
-    isStart
+    nameOf(command) === 'kvorum start'
       ? 'Every [node setting](settings.md) is a flag of this command. The other flags are:'
       : '',
-    flagsOf(command, isStart ? nodeSettings.map(({ name }) => name) : []),
-    notesOf(command),
+    flagsOf(options.filter((option) => !isShared(option))),
+    shared.length > 0 ? `[Shared flags](#shared-flags): ${shared.join(', ')}.` : '',
+    formatNotes(command),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -100,7 +125,8 @@ test('docs/reference/commands.md has every command and flag', async () => {
           `**${task}**\n\n${listOf(program.commands.filter((one) => one.helpGroup() === task))}`,
       )
       .join('\n\n'),
-    flags: flagsOf(program),
+    flags: flagsOf(program.options),
+    sharedFlags: flagsOf(sharedOptions),
     commands: descendantsOf(program).map(sectionOf).join('\n\n'),
   });
 });

@@ -10,9 +10,15 @@ const releases = readdirSync(folder)
   .map((file) => ({ file, lines: readFileSync(join(folder, file), 'utf8').match(/.+/g) ?? [] }));
 const today = new Set<string>();
 
+/** A flag that has become global still works with its command. */
+const asGlobal = (line: string): string =>
+  line.replace(/^command kvorum [a-z -]+ --json$/, 'command kvorum --json');
+
 const missingFrom = (present: ReadonlySet<string>): string[] =>
   releases.flatMap(({ file, lines }) =>
-    lines.filter((line) => !present.has(line)).map((line) => `${file}: ${line}`),
+    lines
+      .filter((line) => !present.has(line) && !present.has(asGlobal(line)))
+      .map((line) => `${file}: ${line}`),
   );
 
 beforeAll(async () => {

@@ -70,6 +70,13 @@ describe.skipIf(lacksHelm)('Helm', () => {
     await expect(render(values)).rejects.toThrow(reason);
   });
 
+  test('gives every alert the command that prints its section of the runbook', async () => {
+    const rule = JSON.stringify(
+      (await render(everything)).find(({ kind }) => kind === 'PrometheusRule'),
+    );
+    expect(rule.match(/"help":"kvorum help /g)).toHaveLength(rules.split('- alert:').length - 1);
+  });
+
   test('lets the policy and the monitor select read replicas, and only their own Service lead to them', async () => {
     const manifests = await render(everything);
     const specOf = (kind: string, name = 'kvorum') =>

@@ -85,6 +85,12 @@ describe.skipIf(lacksNamespaces)('the image', () => {
     ).toBeLessThan(100);
   });
 
+  test('prints a section of the runbook', async () => {
+    const command = [...image.entrypoint, 'help', 'no-leader'];
+    const { output } = await run({ ...image, host: await network.plugIn(21), command });
+    expect(output).toMatch(/^## No leader\n/);
+  });
+
   test('runs a node that is not root, passes the health check, and stops on SIGTERM', async () => {
     const data = createDirectory('single', 1000);
     const host = await network.plugIn(20);

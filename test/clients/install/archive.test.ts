@@ -84,6 +84,7 @@ test('a cluster, its console and the packages that load on first use work', asyn
     });
   };
   expect(inside(`./link kv set a '"stored"'; ./link kv get a`)).toContain('stored');
+  expect(inside('./link help no-leader')).toMatch(/^## No leader\n/);
   expect(inside('curl -fsS http://127.0.0.1:4521/')).toContain('<html');
   inside(`./link backup keygen key > key.pub
     ./link backup save saved.age --encrypt-to key.pub

@@ -113,6 +113,10 @@ test('the package contains the build, and no tests, scripts or source maps but t
   ).toEqual(['dist/web/index.js']);
 });
 
+test('npx kvorum help prints a section of the installed manual', async () => {
+  expect(await run(project, ...npx, 'help', 'no-leader')).toMatch(/^## No leader\n/);
+});
+
 test('npx kvorum up serves Node.js, the Deno preload and bench', { timeout: 180_000 }, async () => {
   await using up = await startUp(project, [...npx, 'up']);
   const endpoint = `127.0.0.1:${up.port + 1}`;

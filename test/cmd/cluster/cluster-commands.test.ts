@@ -78,12 +78,12 @@ test.each(['add', 'replace n3'])(
 );
 
 test.each([
-  ['members remove n1 --dry-run', 'use kvorum cluster remove'],
-  ['--endpoint h:1 member add n4', 'use kvorum cluster add'],
+  ['members remove n1 --dry-run', 'see kvorum help cluster remove'],
+  ['--endpoint h:1 member add n4', 'see kvorum help cluster add'],
   ['member list', 'use kvorum members'],
   ['endpoint health', 'use kvorum status'],
-  ['move-leader n2', 'use kvorum cluster transfer-leader'],
-  ['put a 1', 'use kvorum kv set'],
+  ['move-leader n2', 'see kvorum help cluster transfer-leader'],
+  ['put a 1', 'see kvorum help kv set'],
   ['status --write-out=json', 'use --output'],
 ])("%s points to Kvorum's spelling", async (line, hint) => {
   const { code, stderr } = await run(...line.split(' '));

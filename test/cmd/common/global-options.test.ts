@@ -18,6 +18,7 @@ test('the defaults are the local cluster, a table, five seconds and color', () =
     quiet: false,
     verbose: false,
     color: true,
+    columns: Infinity,
     tokenFile: undefined,
     caFile: undefined,
     database: undefined,

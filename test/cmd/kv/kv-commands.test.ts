@@ -87,9 +87,11 @@ describe('expiry', () => {
   test('is shown alone, and beside entries', async () => {
     add('a', 5000);
     add('b', null);
-    expect([await kv('expiry', 'a'), await kv('expiry', 'b'), await kv('expiry', 'c')]).toEqual([
-      0, 0, 3,
-    ]);
+    expect([
+      await kv('expiry', 'a'),
+      await kv('expiry', 'b'),
+      await kv('expiry', 'c', '--quiet'),
+    ]).toEqual([0, 0, 3]);
     expect(io.stdout).toBe('1970-01-01T00:00:05.000Z\nnever\n');
     await kv('get', 'a', 'b', '--with-expiry');
     expect(io.stdout).toMatch(/EXPIRES\na .*05\.000Z\nb .*never\n$/);

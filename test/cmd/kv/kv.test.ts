@@ -18,9 +18,18 @@ function decode(bytes: Uint8Array): readonly KeyPart[] {
 function open(): { context: Context; client: FakeClient; io: FakeIo } {
   const io = new FakeIo();
   const client = new FakeClient();
-  const output = new Output(io, readGlobalOptions({}, io), decode);
+  const options = readGlobalOptions({}, io);
+  const output = new Output(io, options, decode);
   return {
-    context: { client, output, io, encodeKey, exactlyOnce: false, onSending: () => undefined },
+    context: {
+      client,
+      output,
+      options,
+      io,
+      encodeKey,
+      exactlyOnce: false,
+      onSending: () => undefined,
+    },
     client,
     io,
   };

@@ -10,7 +10,7 @@ export function read(path: string): string {
   return readFileSync(join(root, path), 'utf8');
 }
 
-type Rule = { alert: string; expr: string; annotations: { runbook: string } };
+type Rule = { alert: string; expr: string; annotations: { runbook: string; help: string } };
 type Dashboard = { panels: { targets?: { expr: string }[] }[] };
 
 export const rules = (

@@ -4,6 +4,7 @@ import { completionRequest } from '../../../cmd/completion/command.ts';
 import { runProgram } from '../../../cmd/program.ts';
 import type { ProgramDeps } from '../../../cmd/program.ts';
 import { FakeIo } from '../../cmd/fake-io.ts';
+import { runCommand } from '../../cmd/run-command.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { backup, nowMs, SampleCluster } from './sample-cluster.ts';
 
@@ -42,7 +43,7 @@ test('a warning has its remedy, command and runbook entry, and exits with 11', a
       'WARNING   the backup to /my disk has failed for 5 minutes: denied [2J\n' +
       '          The leader retries by itself. To see which nodes cannot use the target:\n' +
       "          $ kvorum backup start '/my disk' --dry-run\n" +
-      '          see docs/operations/runbook.md#the-backup-fails\n\n' +
+      '          see kvorum help the-backup-fails\n\n' +
       '1 warning\n',
   });
 });
@@ -103,12 +104,34 @@ test('a schedule whose message nobody takes is a note', async () => {
       'NOTE      the schedule "gone job" of the database shop has no consumer, and a message in its queue has waited for 2 hours\n' +
       '          Start the program that handles it. If the job is gone for good, delete the schedule:\n' +
       "          $ kvorum queue schedule delete 'gone job' --db shop\n" +
-      '          see docs/operations/runbook.md#a-schedule-has-no-consumer\n\n' +
+      '          see kvorum help a-schedule-has-no-consumer\n\n' +
       '1 note\n',
   });
 
   cluster.client.failure = new NoLeaderError();
   expect((await run(cluster)).stdout).toContain('not examined: some schedules');
+});
+
+test('on a terminal, a finding is wrapped between words, and its command stays whole', async () => {
+  const problem = { message: 'the store has refused the request', sinceMs: nowMs - 300_000 };
+  const { client, endpoints } = new SampleCluster().set('n1', {
+    backup: { ...backup, target: '/mnt/backups/kvorum', problem },
+  });
+  const io = Object.assign(new FakeIo(), { stdoutIsTerminal: true, stdoutColumns: 50 });
+  const args = ['doctor', '--no-color', '--endpoint', endpoints.join(',')];
+  const { stdout } = await runCommand(args, {
+    io,
+    clock: immediateClock,
+    openClient: () => client,
+  });
+  expect(stdout.split('\n').slice(0, 6)).toEqual([
+    'WARNING   the backup to /mnt/backups/kvorum has',
+    '          failed for 5 minutes: the store has',
+    '          refused the request',
+    '          The leader retries by itself. To see',
+    '          which nodes cannot use the target:',
+    '          $ kvorum backup start /mnt/backups/kvorum --dry-run',
+  ]);
 });
 
 test('the shell completes the command and its flag', async () => {
