@@ -105,7 +105,7 @@ export class BackupOperator {
   async checkEnd(until: Until, group = 0): Promise<void> {
     const [checker, folder] = [this.checkers[group], this.#folders[group]];
     if (checker === undefined || folder === undefined || this.checker?.isOn !== true) return;
-    if (this.checkers.length === 1) await this.#askUnshipped(checker).catch(ignoreCallError);
+    if (this.checkers.length === 1) void this.#askUnshipped(checker).catch(ignoreCallError);
     if (folder.quotaBytes < Infinity) {
       const findStall = (): string | undefined =>
         checker.findStall(Math.min(...this.#cluster.hosts.map((host) => host.wallMs)));
