@@ -71,6 +71,12 @@ function longestWord(cell: string): string {
   return cell.split(' ').reduce((a, b) => (displayWidth(b) > displayWidth(a) ? b : a));
 }
 
+/** Addresses often differ only in their ports, so a port stays. */
+function shortenCell(text: string, width: number): string {
+  const [port = ''] = width < narrowWidth ? [] : (/:\d{1,5}$/.exec(text) ?? []);
+  return shorten(text.slice(0, text.length - port.length), width - port.length) + port;
+}
+
 /** On a terminal, a row may take several lines. */
 export function formatRow(
   row: Row,
@@ -84,7 +90,7 @@ export function formatRow(
     const color = row === header ? undefined : options.colorOf?.(cell, heading);
     const limit = options.columns === undefined ? Infinity : width;
     const lines = heading === valueHeading ? [cell] : wrap(cell, limit);
-    return lines.map((line) => paint(shorten(line, limit), color, options));
+    return lines.map((line) => paint(shortenCell(line, limit), color, options));
   });
   const pad = (text: string, column: number): string =>
     text + ' '.repeat(Math.max(0, (widths[column] ?? 0) - displayWidth(text)));

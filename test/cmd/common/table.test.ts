@@ -43,6 +43,13 @@ test('a table fits every usual width, and is unchanged in a pipe or a wide termi
   expect(linesAt(1).length).toBeGreaterThan(2);
 });
 
+test('a shortened address keeps its port', () => {
+  const options = { color: false, columns: 20 };
+  expect(formatTable(['NODE', 'GRPC'], [['n1', 'node1.example:4513']], options)).toBe(
+    'NODE  GRPC\nn1    node1.ex…:4513',
+  );
+});
+
 test('a list fits the terminal, and a later chunk may widen a column', async () => {
   const client = new FakeClient();
   for (const name of ['a', 'b', 'a-longer-key', 'd']) {
