@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
+import { preview } from 'vite';
 import { installTool } from './lib/install-tool.mjs';
 import { deadLinks } from './site/dead-links.mjs';
 import { stagePages } from './site/pages.mjs';
@@ -20,14 +21,13 @@ const outDir = join(checkout, '.tmp/site');
 
 const tool = installTool('site');
 const { resolve: find } = createRequire(join(tool, 'package.json'));
-const load = (name) => import(pathToFileURL(find(name)).href);
+const { build } = await import(pathToFileURL(find('vitepress')).href);
 
 // VitePress looks for its own packages beside the pages.
 const staged = join(tool, 'pages');
 for (const folder of [staged, outDir]) rmSync(folder, { recursive: true, force: true });
 mkdirSync(join(staged, '.vitepress'), { recursive: true });
 cpSync(join(import.meta.dirname, 'site/config.mjs'), join(staged, '.vitepress/config.mjs'));
-const { build } = await load('vitepress');
 stagePages(checkout, staged);
 await build(staged, { outDir });
 
@@ -41,7 +41,6 @@ process.stdout.write(`The site is in ${outDir}\n`);
 
 if (options.serve !== undefined) {
   // The preview of VitePress listens on every interface.
-  const { preview } = await load('vite');
   const port = options.serve === true ? 4173 : Number(options.serve);
   const server = await preview({
     root: staged,

@@ -24,7 +24,11 @@ const unsearched = /^(?:internals\/|test\/|ARCHITECTURE|CONTRIBUTING|index)/;
 export default {
   title: 'Kvorum',
   description: 'Deno KV that survives the loss of a machine',
-  head: [['link', { rel: 'icon', href: 'data:,' }]],
+  head: [
+    ['link', { rel: 'icon', href: 'data:,' }],
+    // The table of errors is wider than the page, which would squeeze its column of sentences.
+    ['style', {}, 'table:has(th:nth-child(7)) td:nth-child(2) { min-width: 24em; }'],
+  ],
   // dead-links.mjs reports them.
   ignoreDeadLinks: true,
   markdown: {
@@ -48,6 +52,8 @@ export default {
       provider: 'local',
       options: {
         detailedView: true,
+        // Otherwise "a" and "is" match every word that begins with them.
+        miniSearch: { searchOptions: { prefix: (term) => term.length > 2 } },
         _render: (text, env, markdown) =>
           unsearched.test(env.relativePath) ? '' : markdown.render(text, env),
       },

@@ -222,6 +222,7 @@ const packages: Readonly<Record<string, Allowed>> = {
     'protobufjs',
     'tar',
     'valibot',
+    'vite',
   ],
   // knip checks that these are declared and used.
   test: anything,
