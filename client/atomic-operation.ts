@@ -6,7 +6,7 @@ import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
-import { isAbsent, type Scope } from './internal/arguments.ts';
+import { checkExpiryName, isAbsent, type Scope } from './internal/arguments.ts';
 import { KvU64 } from './kv-u64.ts';
 import { rangeOf } from './list-iterator.ts';
 import type {
@@ -69,7 +69,10 @@ export class AtomicOperation {
 
   /** Adds mutations given as objects. */
   mutate(...mutations: KvMutation[]): this {
-    for (const mutation of mutations) this.#mutations.push(planMutation(this.#codec, mutation));
+    for (const mutation of mutations) {
+      if (mutation.type === 'set') checkExpiryName('atomic.mutate', mutation, this.#scope);
+      this.#mutations.push(planMutation(this.#codec, mutation));
+    }
     return this;
   }
 

@@ -167,9 +167,9 @@ export class Kv {
 
   /** Writes an entry. The value can be any structured-cloneable data of up to 65,536 bytes when serialized. */
   set(key: KvKey, value: unknown, options?: KvSetOptions & KvCallOptions): Promise<KvCommitResult> {
-    checkArguments('kv.set', arguments, this.#scope);
     // Not an async function, to save a promise on this hot path.
     try {
+      checkArguments('kv.set', arguments, this.#scope);
       return this.#mutate(planSet(this.#codec, key, value, options), options);
     } catch (error) {
       return Promise.reject(error);

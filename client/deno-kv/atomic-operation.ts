@@ -1,6 +1,6 @@
 import type { AtomicOperation as ClientOperation } from '../atomic-operation.ts';
 import { denoInspect, inheritFromDeno } from '../internal/deno-runtime.ts';
-import { enqueueOptionsOf, pick } from './known-options.ts';
+import { enqueueOptionsOf, setOptionsOf } from './known-options.ts';
 import type {
   AtomicCheck,
   EnqueueOptions,
@@ -71,7 +71,7 @@ export class AtomicOperation {
   }
 
   set(key: KvKey, value: unknown, options?: SetOptions): this {
-    this.#operation.set(key, value, pick(options, ['expireIn']));
+    this.#operation.set(key, value, setOptionsOf(options));
     return this;
   }
 

@@ -8,7 +8,7 @@ import { graceMsOption } from '../queue-listener.ts';
 import type { ListenerOptions } from '../queue-listener.ts';
 import type { KvKeys } from '../types.ts';
 import { AtomicOperation } from './atomic-operation.ts';
-import { enqueueOptionsOf, pick } from './known-options.ts';
+import { enqueueOptionsOf, pick, setOptionsOf } from './known-options.ts';
 import { KvListIterator } from './list-iterator.ts';
 import type {
   EnqueueOptions,
@@ -75,7 +75,7 @@ export class Kv implements Disposable {
   }
 
   async set(key: KvKey, value: unknown, options?: SetOptions): Promise<KvCommitResult> {
-    return await this.#write(() => this.#kv.set(key, value, pick(options, ['expireIn'])));
+    return await this.#write(() => this.#kv.set(key, value, setOptionsOf(options)));
   }
 
   async delete(key: KvKey): Promise<void> {

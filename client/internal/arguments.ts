@@ -9,6 +9,9 @@ import { keyAdvice } from './keys.ts';
 /** Different warnings that a process prints. */
 const warningsMax = 1000;
 
+const expiryName = /^(?:ttl|expir|[ep]x(?:at|p)?$|max_?age|time_?to_?live|lifetime)|ttl$/i;
+const expiryAdvice = (): string => '; did you mean expireIn? It counts milliseconds';
+
 /** `parsed` is for an option whose reader refuses a wrong type in its own words. */
 type Kind = 'boolean' | 'number' | 'string' | 'function' | 'array' | 'object' | 'parsed';
 
@@ -62,6 +65,8 @@ export function checkSignature(
 ): void {
   const { parameters, isFromDeno, harm } = signature;
   const isSilent = isFromDeno && scope.strict !== true;
+  // Every method that stores an entry has its options in third place.
+  if (args[2] && parameters[2]?.['expireIn']) checkExpiryName(method, args[2], scope);
   if (isSilent && harm === undefined && !isSelector(parameters[0])) return;
   for (let at = 0; at < args.length; at += 1) {
     const shape = parameters[at];
@@ -76,6 +81,26 @@ export function checkSignature(
       else if (!isSilent) report(problem, isFromDeno ? {} : scope, advice);
     }
   }
+}
+
+/** Returns the option by which another store would take an expiry, unless `expireIn` is given too. */
+export function findExpiryName(options: unknown): string | undefined {
+  if (typeof options !== 'object') return undefined;
+  const given: { expireIn?: unknown } = toObject(options);
+  if (!isAbsent(given.expireIn)) return undefined;
+  return Object.keys(given).find((name) => expiryName.test(name) && Reflect.get(given, name));
+}
+
+/** Even Deno's methods report this mistake, because the entry would never expire. */
+export function checkExpiryName(method: string, options: unknown, scope: Scope): void {
+  const name = findExpiryName(options);
+  if (name) report(`${method}: the option "${name}" is unknown`, scope, expiryAdvice);
+  else if (typeof options === 'number')
+    report(
+      `${method}: argument 3 is not an object of options (received Number)`,
+      scope,
+      expiryAdvice,
+    );
 }
 
 /** Warns once in a process, because a worker may open a database for each request. A strict scope throws instead. */

@@ -77,10 +77,47 @@ test.each<[string, unknown[], string]>([
 });
 
 test("Deno's methods ignore an unknown option, and only warn if strict", async () => {
-  await call(kv, 'set', ['a'], 1, { expiresIn: 5, database: 'library' });
+  await call(kv, 'set', ['a'], 1, { overwrite: true, exact: true, database: 'library' });
+  await call(kv, 'set', ['a'], 1, { ttl: 60, expireIn: 60_000 });
+  await call(kv, 'set', ['a'], 1, { ttl: 0, expires: false });
   expect(warnings).toEqual([]);
-  expect(await call(strict, 'set', ['a'], 1, { expiresIn: 5 })).toMatchObject({ ok: true });
+  expect(await call(strict, 'set', ['a'], 1, { timeout: 5 })).toMatchObject({ ok: true });
+  expect(warnings).toEqual([expect.stringContaining('did you mean timeoutMs?')]);
+});
+
+const writes = {
+  'kv.set': (db, options) => db.set(['lasting'], 1, options),
+  'kv.increment': (db, options) => db.increment(['lasting'], 1, options),
+  'kv.setBlob': (db, options) => db.setBlob(['lasting', 'blob'], Uint8Array.of(1), options),
+  'atomic.set': async (db, options) => await db.atomic().set(['lasting'], 1, options).commit(),
+  'atomic.mutate': async (db, options) =>
+    await db
+      .atomic()
+      .mutate({ type: 'set', key: ['lasting'], value: 1, ...options })
+      .commit(),
+  'tx.set': (db, options) => db.transaction((tx) => tx.set(['lasting'], 1, options)),
+};
+
+test.each(Object.entries(writes))(
+  '%s warns once of an expiry under another name, and refuses it if strict',
+  async (method, write) => {
+    const names =
+      'ttl TTL ttlMs cacheTtl expiresIn expire_in expirationTtl expiresAt ex PX exat maxAge';
+    for (const name of names.split(' ')) {
+      const text = `${method}: the option "${name}" is unknown; did you mean expireIn? It counts milliseconds`;
+      await write(kv, { [name]: 60 });
+      await write(kv, { [name]: 60 });
+      expect(warnings.splice(0)).toEqual([`kvorum: ${text}`]);
+      await expect(write(strict, { [name]: 60 })).rejects.toThrow(new TypeError(text));
+    }
+    expect(await strict.count({ start: ['lasting'], end: ['lasting', true] })).toBe(0);
+  },
+);
+
+test('a number in place of the options of set is taken for an expiry', async () => {
+  await call(kv, 'set', ['a'], 1, 60_000);
   expect(warnings).toEqual([expect.stringContaining('did you mean expireIn?')]);
+  await expect(call(strict, 'set', ['a'], 1, 60_000)).rejects.toThrow('expireIn');
 });
 
 test('valid options cause no warning', async () => {
