@@ -1,5 +1,5 @@
 /**
- * Chooses between the two layouts of a blob. A byte array that fits one commit is stored in entries (blob-entries.ts),
+ * Chooses between the two layouts of a blob. A byte array that fits one commit is sent as entries (blob-entries.ts),
  * which every release reads and which needs no upload. Anything else is streamed (blob-streams.ts).
  */
 import { compareBytes } from '../base/byte-arrays.ts';
@@ -20,6 +20,7 @@ import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
 import { toEntriesMaybe } from './internal/entries.ts';
 import { encodeReadKey } from './internal/keys.ts';
 import { iterableStream } from './internal/iterable-stream.ts';
+import { ifPresent } from './internal/markers.ts';
 import { heldTicket, type Placed } from './order/held-keys.ts';
 import type {
   KvBlobSource,
@@ -69,9 +70,12 @@ export async function setBlob<Result>(
       isBytes(source) || isBlob(source) ? 'upload' : 'stream',
     );
   const placed: KvCallOptions & Placed = { timeoutMs, signal, [heldTicket]: ticket };
+  // A change of expiry fails for an absent key.
+  const condition =
+    ifPresent in options ? [{ type: 'setExpiry', key, expiry: undefined } as const] : [];
   const upload = (): Promise<Result> =>
     uploadBlob(calls, { source, options, ticket }, ({ blob, bytes }) =>
-      commit([{ type: 'setBlob', key, blob, bytes, expireIn }], placed),
+      commit([...condition, { type: 'setBlob', key, blob, bytes, expireIn }], placed),
     );
   return await (held ? upload() : calls.endingTicket(ticket, upload));
 }

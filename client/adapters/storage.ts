@@ -7,6 +7,7 @@ import { isBytes, isError } from '../../base/realms.ts';
 import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
 import { badArgument } from '../internal/keys.ts';
+import { ifPresent } from '../internal/markers.ts';
 import { holdingKeys } from '../order/held-keys.ts';
 import type { KvCallOptions, KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 import { Database, requireSource, type Access, type AnyKv } from './database.ts';
@@ -134,19 +135,26 @@ export class Storage {
     await this.setMany([{ path, value, lifeMs }]);
   }
 
-  /** Like `set`, but writes nothing if the item is absent. Another client may delete a large item in between. */
+  /** Like `set`, but writes nothing if the item is absent. The commit itself checks that. */
   async replace(path: Path, value: string, lifeMs: number): Promise<void> {
     const [write] = this.#plan({ path, value, lifeMs });
     const { kv, call } = await this.begin();
     if (write === undefined) return;
     const { key, expiry } = write;
-    if (shareOfCommit(write) <= 1) {
-      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(call);
-      return;
-    }
-    // A blob cannot be written under a condition.
+    const replaceEntry = async (options: KvCallOptions): Promise<void> => {
+      await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(options);
+    };
+    if (!mayNeedBlob(write)) return await replaceEntry(call);
     await holdingKeys(kv, [key], call, async (held) => {
-      if ((await kv.get(key, held)).versionstamp !== null) await writeAlone(kv, write, held);
+      if (await fitsEntry(value, () => replaceEntry(held))) return;
+      const isAbsent = async (): Promise<boolean> =>
+        (await kv.get(key, held)).versionstamp === null;
+      // This saves an upload, and is the only check with a client before 0.6.0.
+      if (await isAbsent()) return;
+      const options = { ...held, ...expiry, [ifPresent]: true };
+      await kv.setBlob(key, toBlob(value), options).catch(async (error: unknown) => {
+        if (!isError(error) || error.name !== 'TypeError' || !(await isAbsent())) throw error;
+      });
     });
   }
 
@@ -321,17 +329,22 @@ async function writeAlone(
 ): Promise<void> {
   if (expiry?.expireIn === 0) return await kv.delete(key, call);
   const options = { ...call, ...expiry };
-  const mayBeBlob = typeof value === 'string' || isBytes(value);
-  if (!mayBeBlob || value.length <= entryBytesMax) {
-    try {
-      await kv.set(key, value, options);
-      return;
-    } catch (error) {
-      // Only the serializer knows whether a character takes one byte or two. Nothing was sent.
-      if (!mayBeBlob || !isError(error) || !saysValueTooLarge(error.message)) throw error;
-    }
+  const set = async (): Promise<void> => void (await kv.set(key, value, options));
+  if (typeof value !== 'string' && !isBytes(value)) return await set();
+  if (!(await fitsEntry(value, set))) await kv.setBlob(key, toBlob(value), options);
+}
+
+/** Runs `write`, which stores the value as an entry. Returns false, with nothing sent, if the value is too large. */
+async function fitsEntry(value: string | Uint8Array, write: () => Promise<void>): Promise<boolean> {
+  if (value.length > entryBytesMax) return false;
+  try {
+    await write();
+    return true;
+  } catch (error) {
+    // Only the serializer knows whether a character takes one byte or two.
+    if (isError(error) && saysValueTooLarge(error.message)) return false;
+    throw error;
   }
-  await kv.setBlob(key, toBlob(value), options);
 }
 
 /** Like Keyv's `get`, this goes by this process's clock, without waiting for the node to remove an item. */
@@ -394,7 +407,7 @@ async function valueOf(
   return entry.versionstamp === null ? undefined : entry.value;
 }
 
-/** A stream, because `setBlob` would store a `Uint8Array` as several entries, which a later `set` leaves behind. */
+/** A stream, because before cluster version 6 a `Uint8Array` is stored as several entries, which a later `set` leaves behind. */
 async function* toBlob(value: string | Uint8Array): AsyncGenerator<Uint8Array> {
   if (isBytes(value)) return yield* [Uint8Array.of(formats.bytes), value];
   const isJson = loneSurrogate.test(value);
