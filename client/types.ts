@@ -238,8 +238,8 @@ export type KvEnqueueOptions = {
   /** The queue's name: up to 128 ASCII letters, digits and `._:/-`. Default: the unnamed queue, which Deno uses. */
   topic?: string | undefined;
   /**
-   * Drops this message if one with the same key is still in the queue or was enqueued in the last 5 minutes. Up to 128
-   * bytes of UTF-8. The result reports a drop.
+   * Drops this message if one with the same key is still in the queue or was enqueued in the last 5 minutes, unless
+   * that message was cancelled or purged. Up to 128 bytes of UTF-8. The result reports a drop.
    */
   deduplicationKey?: string | undefined;
   /**

@@ -119,6 +119,10 @@ export const featureVersions = {
   claimRules: 6,
   /** The issuers of a database share a bound on their keys, so one key set may take more than a quarter. */
   largeKeySets: 6,
+  /** Cancelling or purging a message frees its deduplication key. */
+  freedKeys: 6,
+  /** The commit of an inline blob stores an uploaded blob, whose chunks go with its key. */
+  wholeBlobs: 6,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

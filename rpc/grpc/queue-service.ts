@@ -399,7 +399,9 @@ export class QueueService {
       acknowledge: (acknowledge) =>
         runStep(isUnchanged, async () => {
           const settlement = { acknowledge, reject: [], errors: [] };
-          const { failedAcknowledge } = await this.#settle(access, settlement, deadline);
+          // The strong read of the first page has brought this node's version up to date.
+          const cancels = this.#deps.gateway.state.clusterVersion >= featureVersions.freedKeys;
+          const { failedAcknowledge } = await this.#settle(access, settlement, deadline, cancels);
           isUnchanged &&= failedAcknowledge.length === acknowledge.length;
           return failedAcknowledge;
         }),
@@ -473,6 +475,7 @@ export class QueueService {
     access: Grant,
     { acknowledge, reject, errors }: Settlement,
     deadline: MonotonicMs,
+    cancels = false,
   ): Promise<wire.Settled> {
     const { database } = access;
     const { gateway, sizeOfRejection } = this.#deps;
@@ -510,6 +513,7 @@ export class QueueService {
         acknowledge: acknowledge.slice(acknowledged, acknowledgedEnd),
         reject: reject.slice(start, end),
         errors: hasErrors ? errors.slice(start, end) : [],
+        ...(cancels && { cancels }),
       };
       const command = { kind: 'settleMessages', database, ...batch } as const;
       const result = await runStep(

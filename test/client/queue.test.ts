@@ -237,3 +237,45 @@ test('a result reports duplicates, and keys that differ are never equal', async 
   expect(await commit).toMatchObject({ ok: true, duplicates: [1] });
   expect(await kv.queue(topic).length()).toBe(7);
 });
+
+test.each(['cancel', 'purge'])(
+  '%s frees the deduplication key of a delayed, held or running message',
+  async (method) => {
+    const topic = `freed-by-${method}`;
+    const queue = kv.queue(topic);
+    const add = (options = {}) => kv.enqueue(1, { topic, deduplicationKey: 'a', ...options });
+    const remove = (id: string) => (method === 'cancel' ? queue.cancel(id) : queue.purge());
+    const delayed = await add({ delay: 60_000 });
+    await remove(delayed.id);
+    const running = await add();
+    const [message] = await queue.receiveMany({ waitMs: 10_000 });
+    await remove(running.id);
+    await kv.enqueue(0, { topic, orderingKey: 'k' });
+    const held = await add({ orderingKey: 'k' });
+    await remove(held.id);
+    expect([running, held, await add()].map(({ duplicate }) => duplicate)).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    // The earlier messages no longer affect the key.
+    expect(await queue.cancel(delayed.id)).toBe(false);
+    await message.accept().catch(() => undefined);
+    expect((await add()).duplicate).toBe(true);
+  },
+);
+
+test('a message that was handled or has failed keeps its deduplication key', async () => {
+  const topic = 'kept-keys';
+  const queue = kv.queue(topic);
+  const add = (deduplicationKey: string) =>
+    kv.enqueue(1, { topic, deduplicationKey, backoffSchedule: [] });
+  for (const method of ['accept', 'reject']) {
+    const { id } = await add(method);
+    const [message] = await queue.receiveMany({ waitMs: 10_000 });
+    await message[method]();
+    expect(await queue.cancel(id)).toBe(false);
+    await Promise.all([queue.purge(), queue.purgeDeadLetters()]);
+    expect((await add(method)).duplicate).toBe(true);
+  }
+});

@@ -21,9 +21,10 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,
-    decode: ({ errors, ...wire }) => ({
+    decode: ({ errors, cancels, ...wire }) => ({
       kind: 'settleMessages',
       ...wire,
+      ...(cancels && { cancels }),
       ...(errors.length > 0 && { errors }),
     }),
     touches: ({ database, reject }, state) => touchesOfRejections(database, reject, state),

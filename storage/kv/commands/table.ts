@@ -79,6 +79,7 @@ export function clusterVersionOf(command: ClientCommand): number {
 function featuresOf(command: Exclude<ClientCommand, AtomicCommand>): Features {
   const { since } = commands[command.kind];
   if (command.kind === 'loadDatabase') return [since, ...featuresToLoad(command.action)];
+  if (command.kind === 'settleMessages') return [since, command.cancels === true && 'freedKeys'];
   if (command.kind === 'createIndex') return featuresOfIndex(command);
   if (command.kind === 'setSchedule') return featuresOfSchedule(command);
   if (command.kind === 'changeIssuer' && command.action.kind !== 'remove')

@@ -12,6 +12,8 @@ export type QueueCommand =
       readonly reject: readonly Uint8Array[];
       /** Why each of `reject` failed, by position. */
       readonly errors?: readonly string[];
+      /** The messages of `acknowledge` were not handled, so their deduplication keys become free. */
+      readonly cancels?: boolean;
       readonly origin?: Origin;
     }
   | {

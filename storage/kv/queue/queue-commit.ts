@@ -157,8 +157,8 @@ export class QueueCommit {
   }
 
   /** Deletes the message, even a held one. Returns false, and does nothing, if the delivery is stale. */
-  acknowledge(delivery: Delivery): boolean {
-    return this.#remove(delivery) !== undefined;
+  acknowledge(delivery: Delivery, isCancelled = false): boolean {
+    return this.#remove(delivery, isCancelled) !== undefined;
   }
 
   /** Schedules a retry, or dead-letters the message if none is left. Returns false if the delivery is stale. */
@@ -265,7 +265,7 @@ export class QueueCommit {
     return message.leaseMs === undefined ? message : { ...message, leaseMs: undefined };
   }
 
-  #remove(delivery: Delivery): QueuedMessage | undefined {
+  #remove(delivery: Delivery, isCancelled = false): QueuedMessage | undefined {
     const message = this.#findMessage(delivery);
     if (message === undefined) return undefined;
     const { slot, topic } = decodeQueueKey(delivery.key);
@@ -273,7 +273,7 @@ export class QueueCommit {
     this.#writes.set(delivery.key, undefined);
     this.#count(queue, { messages: -1 });
     const { deduplicationKey } = message;
-    if (deduplicationKey !== undefined) this.#release(queue, deduplicationKey);
+    if (deduplicationKey !== undefined) this.#release(queue, deduplicationKey, isCancelled);
     const list = this.#listOf(queue, message.orderingKey);
     if (list === undefined) return message;
     if (isHeldKey(delivery.key)) this.#removeHeld(queue, list, delivery.key);
@@ -377,13 +377,17 @@ export class QueueCommit {
     return 'reserved';
   }
 
-  /** Releases a deleted message's deduplication key, now or when its window ends. */
-  #release(queue: QueueName, key: Uint8Array): void {
+  /**
+   * Releases a deleted message's deduplication key, now or when its window ends. No other message can have the key,
+   * because a reservation lasts while its message is queued.
+   */
+  #release(queue: QueueName, key: Uint8Array, isCancelled: boolean): void {
     const at = reservationKey(queue, key);
     const record = this.#find(at);
     if (record === undefined) return;
     const { until } = decodeReservation(record);
-    if (until > this.#at.now) this.#writes.set(at, encodeReservation({ until, isWaiting: false }));
+    if (!isCancelled && until > this.#at.now)
+      this.#writes.set(at, encodeReservation({ until, isWaiting: false }));
     else {
       this.#removeTimer(at, record);
       this.#free(queue, at);

@@ -61,7 +61,9 @@ export function executeQueueCommand(
     });
   switch (command.kind) {
     case 'settleMessages': {
-      const failedAcknowledge = failures(command.acknowledge, (one) => commit.acknowledge(one));
+      const failedAcknowledge = failures(command.acknowledge, (one) =>
+        commit.acknowledge(one, command.cancels),
+      );
       const failedReject = failures(command.reject, (one, position) =>
         commit.reject(one, command.errors?.[position], space),
       );

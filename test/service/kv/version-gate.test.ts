@@ -25,6 +25,7 @@ test.each<ClientCommand>([
   { kind: 'beginBlob', database: 0 },
   { kind: 'writeBlob', database: 0, blob: 1, chunk: 0, data: key },
   { kind: 'abortBlob', database: 0, blob: 1 },
+  { kind: 'settleMessages', database: 0, acknowledge: [key], reject: [], cancels: true },
 ])('new command %# is refused at cluster version 1, and never reaches the log', async (command) => {
   const { clock, gateway, raft } = await startKvNode();
   const { lastIndex } = raft.status();

@@ -21,6 +21,7 @@ const enqueue = {
 
 test.each<Command>([
   { kind: 'settleMessages', database: 7, acknowledge: [delivery], reject: [delivery, delivery] },
+  { kind: 'settleMessages', database: 7, acknowledge: [delivery], reject: [], cancels: true },
   { kind: 'changeDeadLetters', database: 0, topic: 'a', numbers: [1, 2 ** 40], isRetry: true },
   { kind: 'rejectMessages', term: asTerm(3), slot: 7, deliveries: [delivery] },
   { kind: 'leaseMessages', term: asTerm(3), slot: 7, deliveries: [delivery], leaseMs: 1000 },

@@ -174,7 +174,10 @@ export class QueueModel {
     const mutations: Mutation[] = [];
     const failedAcknowledge = failures(
       acknowledged,
-      (message) => this.#acknowledge(message, at),
+      (message) => {
+        this.#acknowledge(message, at);
+        if (command.kind === 'settleMessages' && command.cancels === true) this.#freeKeyOf(message);
+      },
       true,
     );
     const failedReject = failures(rejected, (message, position) => {
@@ -250,6 +253,11 @@ export class QueueModel {
     if (message.history.length > 0) this.#endAttempt(message, at);
     this.acknowledgedCount += 1;
     this.#remove(message, at);
+  }
+
+  #freeKeyOf(message: Message): void {
+    for (const [name, taken] of this.#deduplication)
+      if (taken.message === message) this.#deduplication.delete(name);
   }
 
   #firstOfKey({ topic, orderingKey }: Enqueue): Message | undefined {
