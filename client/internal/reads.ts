@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import { isPlaced, unordered, type Placed } from '../order/held-keys.ts';
 import type { Ticket } from '../order/ticket.ts';
+import { report, type Scope } from './arguments.ts';
 import type { Deadline } from './deadline.ts';
 import type { Sender } from './sender.ts';
 import { wrongType, versionstampOf } from './keys.ts';
@@ -47,6 +48,7 @@ type ReadCalls = {
   readonly client: KvClient;
   readonly clock: Clock;
   readonly order: CallOrder;
+  readonly scope: Scope;
   readonly sender: Sender;
   readonly isClosed: boolean;
   checkOpen(): void;
@@ -133,6 +135,7 @@ export class Reads {
           const measure = this.#calls.sender.pacing?.onRange();
           const left = { ...readOptions, timeoutMs: deadline.leftMs };
           for await (const page of this.#calls.client.list({ ...readOptions, ...range }, left)) {
+            if (page.warning) report(page.warning, this.#calls.scope);
             hasPage = true;
             measure?.(page.entries);
             total = add(total, page);

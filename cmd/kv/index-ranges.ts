@@ -18,11 +18,16 @@ export async function requireOutsideIndexes(context: Context, range: PartsRange)
 }
 
 export async function warnOfSkippedIndex(context: Context, range: PartsRange): Promise<void> {
-  const name = rootOfSingleBound(range);
-  if (typeof name !== 'string' || !(await isIndex(context, name))) return;
-  context.output.note(
-    `warning: this range reaches beyond index "${name}", so it has only stored entries; to read the index, give ${name}/ as the prefix too`,
-  );
+  const { prefix = [], start, end = [] } = range;
+  if (prefix.length > 0 || start?.[0] === end[0]) return;
+  // The end is exclusive, so an index's bare name lies before the index.
+  for (const name of [start?.[0], end.length > 1 ? end[0] : undefined]) {
+    if (typeof name !== 'string' || !(await isIndex(context, name))) continue;
+    context.output.note(
+      `warning: this range reaches beyond index "${name}", so it has only stored entries; to read the index, give ${name}/ as the prefix too`,
+    );
+    return;
+  }
 }
 
 /** Returns the first part of the range's only bound, if further parts follow. */

@@ -121,3 +121,10 @@ export function encodeListed(
     entry.primaryKey = Buffer.from(primaryKey, 'latin1');
   return entry;
 }
+
+/** Appends the warning to a message of a list, or of a live list, which has the same field number. */
+export function warnOfSkippedIndex(message: Uint8Array, index: string | undefined): Uint8Array {
+  if (index === undefined) return message;
+  const warning = `This range reaches beyond index "${index}", so it has only stored entries. To read the index, give its name as the prefix too.`;
+  return Buffer.concat([message, ListResponse.encode({ warning }).finish()]);
+}

@@ -57,7 +57,12 @@ import {
   hasDetails,
   type ReadAt,
 } from '../codec/kv-codec.ts';
-import { decodeListRequest, encodeListResponse, type ListCall } from '../codec/list-codec.ts';
+import {
+  decodeListRequest,
+  encodeListResponse,
+  warnOfSkippedIndex,
+  type ListCall,
+} from '../codec/list-codec.ts';
 import { listEncodingOf } from '../codec/entries-message.ts';
 import { decodeReleasedViews } from '../codec/read-options.ts';
 import { toRefusalError } from '../codec/refusals.ts';
@@ -312,18 +317,25 @@ export class KvService {
     try {
       const { result, stalenessMs } = await this.#findSource(call, deadline, access);
       const readAt = { appliedIndex: result.appliedIndex, stalenessMs };
+      const skipped = this.#gateway.state.findSkippedIndex({
+        database,
+        start: call.start,
+        end: call.end,
+      });
       if ('list' in result) {
         const { list } = result;
         this.#gateway.reads.add(access, list.count - 1);
         const exhausted = list.count < call.limit;
-        yield { last: encodeListResponse(list, { call, readAt, exhausted }) };
+        yield {
+          last: warnOfSkippedIndex(encodeListResponse(list, { call, readAt, exhausted }), skipped),
+        };
         return;
       }
       ({ view } = result);
       const endsAt = this.#clock.monotonic() + limits.streamedReadMsMax;
       for await (const message of listChunks(
         view,
-        { database, user, call, readAt },
+        { database, user, call, readAt, skipped },
         this.#gateway.reads,
       )) {
         // The node may diverge during the list (rule H-2).
@@ -430,10 +442,12 @@ async function* listChunks(
     readonly user: string | undefined;
     readonly call: ListCall;
     readonly readAt: ReadAt;
+    /** See `findSkippedIndex`. */
+    readonly skipped: string | undefined;
   },
   reads: ClientReads,
 ): AsyncGenerator<StreamedMessage, void, undefined> {
-  const { database, call, readAt } = listing;
+  const { database, call, readAt, skipped } = listing;
   const { start, end, reverse, keysOnly: headsOnly, countOnly, limit } = call;
   const encoding = cachedEncodingOf(call);
   const scan = view.scan({ database, start, end, reverse, encoding, headsOnly, countOnly, limit });
@@ -443,7 +457,7 @@ async function* listChunks(
   const encode = (entries: readonly ListedEntry[], exhausted: boolean): Uint8Array => {
     reads.add(listing, entries.length - prepaid);
     prepaid = 0;
-    return encodeListResponse(entries, { call, readAt, exhausted });
+    return warnOfSkippedIndex(encodeListResponse(entries, { call, readAt, exhausted }), skipped);
   };
   const pull = async (): Promise<readonly ListedEntry[]> => {
     const countMax = Math.min(limits.listChunkEntriesMax, remaining);

@@ -13,6 +13,7 @@ import type {
   Receiver,
   Sink,
 } from '../../service/index.ts';
+import { warnOfSkippedIndex } from '../codec/list-codec.ts';
 import { PageDifferences } from '../codec/page-differences.ts';
 import { encodeKeepAlive } from '../codec/watch-codec.ts';
 import { decodeWatchListRequest, encodePage } from '../codec/watch-list-codec.ts';
@@ -21,7 +22,9 @@ import { RewindMarker } from '../codec/rewind-marker.ts';
 
 export type WatchListServiceDeps = LongLivedStreamDeps & {
   readonly lists: ListsPort;
-  readonly gateway: Pick<Gateway, 'ageMs'>;
+  readonly gateway: Pick<Gateway, 'ageMs'> & {
+    readonly state: Pick<Gateway['state'], 'findSkippedIndex'>;
+  };
 };
 
 export class WatchListService {
@@ -59,7 +62,10 @@ export class WatchListService {
       ? new PageDifferences({ digest: request.digest, count: request.digestCount }, details, resize)
       : undefined;
     const encode = (page: LivePage): Uint8Array =>
-      differences?.encode(page) ?? encodePage(page, details);
+      warnOfSkippedIndex(
+        differences?.encode(page) ?? encodePage(page, details),
+        gateway.state.findSkippedIndex(query),
+      );
     const options = {
       grant,
       deadline,

@@ -2,7 +2,7 @@
  * The JSON API on the HTTP port; see docs/guide/json.md. It calls the handlers of the gRPC port, which authorize, time,
  * count and audit. As everywhere on this port, a request needs a token even while the gRPC port is open.
  */
-import { indexMethods, limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
+import { limits, OverloadedError, UnauthenticatedError } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -25,7 +25,6 @@ import { refuse } from './event-source.ts';
 import { Failure } from './failure.ts';
 import { JsonCall } from './json-call.ts';
 import { describeApi } from './openapi.ts';
-import type { Responding } from './response.ts';
 import type { Slicer, Steps } from './slicer.ts';
 import { findRoute, readMessage, readQuery, tokenOf, wrongVerb } from './request.ts';
 import { respondOnce, respondWithEvents } from './response.ts';
@@ -163,38 +162,12 @@ export class JsonApi {
       );
       if (toEvents ?? waitMsMax) call.closeOn(request.signal);
       handler.handle(call, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-      const isIndex = (name: string): Promise<boolean> =>
-        this.#isIndex(name, {
-          head,
-          timeoutMs: timeout,
-          remoteAddress: request.remoteAddress,
-        });
-      const warn: Responding['warn'] = () => route.warning?.(query, isIndex);
-      const responding = { route, call, head: request, pace, warn };
+      const responding = { route, call, head: request, pace };
       return await (toEvents ? respondWithEvents(responding, toEvents) : respondOnce(responding));
     } catch (error) {
       requests.operations.unknown.reject(error);
       const failure = Failure.of(services.calls.toFailure(error));
       return route.events ? refuse(request, failure) : failure.toResponse();
-    }
-  }
-
-  /** Asks the handler, since another group may own the database. Returns false if that fails. */
-  async #isIndex(
-    name: string,
-    caller: ConstructorParameters<typeof JsonCall>[0],
-  ): Promise<boolean> {
-    const { path, response } = indexMethods.ListIndexes;
-    const handler = this.#deps.services.handlers.get(path);
-    invariant(handler?.kind === 'single', 'ListIndexes takes one request');
-    const call = new JsonCall(caller, undefined);
-    try {
-      handler.handle(call, Buffer.alloc(0));
-      const message = await call.messageOrFailure();
-      if (message instanceof Failure) return false;
-      return response.decode(message).indexes.some((index) => index.name === name);
-    } finally {
-      call.close();
     }
   }
 

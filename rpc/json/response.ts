@@ -28,7 +28,6 @@ export type Responding = {
   readonly head: HttpHead;
   /** Runs the steps in the fair queue, for the call's database. */
   readonly pace: Pace;
-  readonly warn?: () => Promise<string | undefined> | undefined;
 };
 type Pace = <T>(steps: Steps<T>) => Promise<T>;
 type Chunk = { readonly bytes: Buffer; readonly isLast: boolean };
@@ -36,19 +35,13 @@ type Chunks = AsyncGenerator<Uint8Array, void, undefined>;
 type Events = readonly Event<unknown>[] | Failure;
 
 /** Uses only the call's first message, which for a list is a page. Closes the call. */
-export async function respondOnce({
-  route,
-  call,
-  head,
-  pace,
-  warn,
-}: Responding): Promise<HttpResponse> {
+export async function respondOnce({ route, call, head, pace }: Responding): Promise<HttpResponse> {
   let isStreamed = false;
   try {
     const message = await call.messageOrFailure();
     if (message instanceof Failure) return message.toResponse();
     const response = route.method.response.decode(message);
-    const result = route.result?.(response, head, await warn?.());
+    const result = route.result?.(response, head);
     if (result instanceof Failure) return result.toResponse();
     const etag = route.etag?.(response);
     const fields = etag ? [...commonFields, ['etag', `"${hexOf(etag)}"`] as const] : commonFields;

@@ -39,16 +39,11 @@ type Definition<Query, Body, Request, Response, Result> = {
     body: NoInfer<Body>,
     head: HttpHead,
   ) => NoInfer<Request>;
-  /** Says why the result is probably not what the caller meant. `isIndex` costs a strong read. */
-  readonly warning?: (
-    query: NoInfer<Query>,
-    isIndex: (name: string) => Promise<boolean>,
-  ) => Promise<string | undefined>;
   readonly output: Output<Result>;
   readonly etag?: (response: NoInfer<Response>) => Uint8Array | undefined;
 } & NoInfer<
   | {
-      readonly result: (response: Response, head: HttpHead, warning?: string) => Result | Failure;
+      readonly result: (response: Response, head: HttpHead) => Result | Failure;
       readonly events?: undefined;
     }
   | {

@@ -38,6 +38,7 @@ export function readsOf(
     findList: (range, limit) => machine.findList(range, limit),
     indexOfKey: (database, key) => machine.indexOfKey(database, key),
     indexOfRange: (range) => machine.indexOfRange(range),
+    findSkippedIndex: (range) => machine.findSkippedIndex(range),
     linksOf: (database, keys) => machine.linksOf(database, keys),
     view,
     viewFor: (_, user) => view(user),

@@ -78,7 +78,7 @@ export interface KvReads
     KeyReads,
     Pick<
       KvStateMachine,
-      'attempt' | 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'
+      'attempt' | 'findSkippedIndex' | 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'
     > {
   readonly clusterVersion: number;
   /** Log time. */

@@ -25,7 +25,7 @@ import {
   leaseOfMessage,
   rejectionSize,
 } from './queue/queued-message.ts';
-import { indexOfSpan } from './indexes/index-reads.ts';
+import { indexOfSpan, skippedIndexOf } from './indexes/index-reads.ts';
 import type { StoredIndex } from './indexes/index-record.ts';
 import { pointerKeyOfName, targetOf } from './indexes/pointers.ts';
 import type { ChangeRange } from './changes/change-range.ts';
@@ -252,6 +252,14 @@ export abstract class StateQueries {
     return set.isEmpty
       ? undefined
       : indexOfSpan(set, storageRange(range, this.catalog.slots.of(range.database)));
+  }
+
+  /** Returns the name of the index that a list of `range` seems to read, but does not (Y-7). */
+  findSkippedIndex(range: ChangeRange): string | undefined {
+    const { set } = this.state.executor.indexes;
+    return set.isEmpty
+      ? undefined
+      : skippedIndexOf(set, storageRange(range, this.catalog.slots.of(range.database)))?.name;
   }
 
   /**

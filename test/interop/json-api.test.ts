@@ -119,7 +119,8 @@ test('a response reports a duplicate, and a list that misses an index', async ()
   expect(await call('POST atomic', halved)).toMatchObject({ status: 400 });
 
   await call('PUT indexes/missed', { on: 'missing', fields: ['n'] });
-  expect(await bodyOf('GET list?start=missed/x')).toHaveProperty('warning');
+  for (const more of ['', '&end=z', '&consistency=eventual'])
+    expect(await bodyOf(`GET list?start=missed/x${more}`)).toHaveProperty('warning');
   await call('DELETE indexes/missed');
   expect(await bodyOf('GET list?start=missed/x')).not.toHaveProperty('warning');
 });

@@ -84,6 +84,8 @@ export type ListPage = {
   readonly entries: readonly ClientEntry[];
   /** With `countOnly`, this replaces the entries, unless the node is older. */
   readonly count?: number | undefined;
+  /** Why the list is probably not what the caller meant. */
+  readonly warning?: string | undefined;
   /** Resumes after the last entry; empty when the range is exhausted. */
   readonly cursor: string;
   /** The same in all pages of a list. */
@@ -190,6 +192,7 @@ export function decodeListResponse(bytes: Uint8Array): ListPage {
   return {
     entries: response.entries.map(decodeEntry),
     count: response.count,
+    warning: response.warning,
     cursor: response.cursor,
     readAt: decodeReadAt(response),
   };

@@ -14,6 +14,8 @@ export type WatchedPage = {
   /** Empty if nothing was ever applied. */
   readonly versionstamp: Uint8Array;
   readonly digest: string;
+  /** As in `ListPage`. */
+  readonly warning?: string | undefined;
 };
 
 export type WatchListOptions = Pick<ResumableCall<unknown>, 'timeoutMs' | 'signal'> & {
@@ -72,7 +74,7 @@ function readPages(
   let newest = since;
   let last = known;
   const read = (message: Uint8Array, node: ServingNode): WatchedPage | undefined => {
-    const { page, keepAlive, rewound } = response.decode(message);
+    const { page, keepAlive, rewound, warning } = response.decode(message);
     if (page === undefined) {
       requireFresh(keepAlive?.stalenessMs, node);
       return undefined;
@@ -89,7 +91,7 @@ function readPages(
     const sent = page.entries.map((entry) => decodeEntry(copyOf(entry)));
     const entries =
       baseDigest === undefined ? sent : spliced(last?.entries ?? [], page.splices, sent);
-    return (last = { entries, versionstamp, digest });
+    return (last = { entries, versionstamp, digest, warning });
   };
   const encode = (): Uint8Array => {
     const resumed = {

@@ -145,14 +145,6 @@ export const readRoutes = {
       readVersionstamp: output.hex,
       warning: output.optional(output.text),
     }),
-    warning: async (query, isIndex) => {
-      const bound = prefixOf(query)?.length === 0 ? (query.start ?? query.end) : undefined;
-      const isStrong = query.consistency !== Consistency.CONSISTENCY_EVENTUAL;
-      const decoded = bound && isStrong ? decodeKey(bound) : undefined;
-      const [name, ...rest] = decoded?.kind === 'key' ? decoded.parts : [];
-      if (typeof name !== 'string' || rest.length === 0 || !(await isIndex(name))) return undefined;
-      return `This range reaches beyond index "${name}", so it has only stored entries. To read the index, give its name as the prefix too.`;
-    },
-    result: (page, _, warning) => ({ ...page, cursor: page.cursor || undefined, warning }),
+    result: (page) => ({ ...page, cursor: page.cursor || undefined }),
   }),
 };

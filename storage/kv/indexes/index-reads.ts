@@ -46,6 +46,13 @@ export function indexOfSpan(indexes: IndexSet, { start, end }: Span): StoredInde
   return index !== undefined && start < end && end <= index.names.end ? index : undefined;
 }
 
+/** Returns an index in which the span starts or ends although the span is wider, so that it shows none of the index. */
+export function skippedIndexOf(indexes: IndexSet, span: Span): StoredIndex | undefined {
+  if (span.start >= span.end || indexOfSpan(indexes, span) !== undefined) return undefined;
+  const last = indexes.findByKey(span.end);
+  return indexes.findByKey(span.start) ?? (last?.names.start === span.end ? undefined : last);
+}
+
 export type ScannedSpan = {
   /** The range as storage keys. */
   readonly named: Span;

@@ -298,3 +298,15 @@ test('a range inside an index is not deleted, and a list that leaves the index w
   await kvList(context, { ...everything, start: 'by/a' });
   expect(io.stderr).toContain('give by/ as the prefix');
 });
+
+test.each([
+  ['by/a', 'z', true],
+  ['a', 'by/a', true],
+  ['by/a', 'by/b', false],
+  ['a', 'by', false],
+])('a list from %s to %s warns of an index: %s', async (start, end, warns) => {
+  const { context, client, io } = open();
+  client.definitions.set('default', { indexes: [{ name: 'by', state: 'ready' }], schedules: [] });
+  await kvList(context, { ...everything, start, end });
+  expect(io.stderr.includes('give by/ as the prefix')).toBe(warns);
+});

@@ -174,6 +174,10 @@ class FakeState implements KvReads {
     return this.view();
   }
 
+  findSkippedIndex(): undefined {
+    return undefined;
+  }
+
   indexOfKey(): undefined {
     return undefined;
   }
