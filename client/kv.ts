@@ -269,8 +269,8 @@ export class Kv {
   }
 
   /**
-   * Stores up to 256 MiB under `key`. The blob appears whole or not at all. `timeoutMs` applies to each chunk. Use
-   * `getBlob` and `deleteBlob` on such a key: `delete` leaves the chunks of a small `Uint8Array` behind.
+   * Stores up to 256 MiB under `key`. The blob appears whole or not at all. `timeoutMs` applies to each chunk. Read
+   * the blob with `getBlob`. The blob goes away with its key.
    */
   async setBlob(
     key: KvKey,
@@ -297,7 +297,7 @@ export class Kv {
     return await getBlobStream(this.#calls, key, options ?? {});
   }
 
-  /** Deletes a blob and all its chunks atomically. */
+  /** Like `delete`, and also removes the chunks of a small blob that was stored before cluster version 6. */
   async deleteBlob(key: KvKey, options: KvCallOptions = {}): Promise<void> {
     checkArguments('kv.deleteBlob', arguments, this.#scope);
     await this.#commit({ ...emptyPlan, mutations: planDeleteBlob(key) }, options);

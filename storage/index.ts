@@ -241,6 +241,7 @@ export { WatchedRanges } from './kv/changes/watched-ranges.ts';
 export type { Origin } from './kv/model/origin.ts';
 export { countOfListed, type ListedEntry, type RangeScan } from './kv/scan/range-scan.ts';
 export { isBlobRecordKey } from './kv/blobs/blob-record.ts';
+export { readInlineCommit } from './kv/blobs/inline-commit.ts';
 export { encodeBlobHeader, readInlineBlobSize, readUploadedBlobSize } from './kv/model/blob.ts';
 export type { BlobCommand, BlobOutcome } from './kv/model/blob.ts';
 export { clusterVersionOf, costOf, storesMore } from './kv/commands/table.ts';

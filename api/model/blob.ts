@@ -5,9 +5,11 @@
  *                key, "kvorum.blob", n   chunk n
  *     uploaded   key                     { blob: 2, bytes }    chunks are uploaded first, outside the users' keys
  *
+ * From cluster version 6, clients still write and read a small blob in the inline layout, but nodes store it as uploaded.
+ *
  * Changing a limit below changes the log format (N-6).
  */
-import { concatBytes } from '../../base/byte-arrays.ts';
+import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 import { encodeKey } from './key-codec.ts';
 
 export const inlineBlob = {
@@ -32,4 +34,13 @@ export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
   return Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
     concatBytes([key, encodeKey([inlineBlob.chunkPart, number])]),
   );
+}
+
+/** Returns true for a key that is followed by exactly its `inlineChunkKeys`. */
+export function areInlineBlobKeys(keys: readonly Uint8Array[]): boolean {
+  const [key, first] = keys;
+  if (keys.length !== 1 + inlineBlob.chunksMax || key === undefined) return false;
+  // Most other requests of this many keys end here.
+  if (first?.[key.length + 1] !== inlineBlob.chunkPart.charCodeAt(0)) return false;
+  return inlineChunkKeys(key).every((chunk, at) => compareBytes(chunk, keys[at + 1] ?? key) === 0);
 }

@@ -14,8 +14,8 @@ import type {
 } from '../../storage/index.ts';
 import {
   ClientData,
-  readKeys,
   readKeysIn,
+  readKeysOrBlob,
   readsOfRanges,
   endOfError,
   stampedIndexOf,
@@ -112,7 +112,7 @@ export class KvService {
     const read = (state: KeyReads): FoundKeys => {
       // All gets behind one read barrier read before any of them responds, so their total needs a limit.
       this.#requireRoom(access);
-      const found = readKeys(state, database, keys);
+      const found = readKeysOrBlob(state, database, keys);
       heldBytes = found.bytes;
       this.#foundBytes.add(database, heldBytes, user);
       return found;

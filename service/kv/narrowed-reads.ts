@@ -47,6 +47,14 @@ export class NarrowedReads implements KeyReads {
     return found && { ...found, blob: this.#prefixes.cursorIds.seal(found.blob) };
   }
 
+  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined {
+    return this.#state.readBlobChunk(
+      database,
+      this.#prefixesIn(database).cursorIds.open(blob),
+      chunk,
+    );
+  }
+
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
     this.#prefixesIn(range.database).requireList(range);
     return this.#state.findList(range, limit);

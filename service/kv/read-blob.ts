@@ -1,8 +1,14 @@
 /** Reads a blob of either layout (api/model/blob.ts). Each function reads from one state. */
-import { readInlineBlobSize, readUploadedBlobSize, type StoredEntry } from '../../storage/index.ts';
-import { inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
+import {
+  encodeBlobHeader,
+  readInlineBlobSize,
+  readUploadedBlobSize,
+  type StoredEntry,
+} from '../../storage/index.ts';
+import { areInlineBlobKeys, inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
 import type { KeyReads, KvReads } from '../ports/gateway.ts';
+import { readKeys, type FoundKeys } from './read-keys.ts';
 
 /** The unread rest of an uploaded blob. */
 export type BlobPosition = {
@@ -53,6 +59,39 @@ export function openBlob(
     throw new NotABlobError(`the blob is damaged: chunk ${number} was changed outside of setBlob`);
   });
   return { entry, bytes, data: Buffer.concat(chunks), next: undefined };
+}
+
+/**
+ * Like `readKeys`. Clients begin to read a blob with a get of the keys of the inline layout, so that get returns a small
+ * uploaded blob in that layout. This saves a request, and is the only way in which a client of 0.1.0 reads a blob.
+ */
+export function readKeysOrBlob(
+  state: KeyReads,
+  database: number,
+  keys: readonly Uint8Array[],
+): FoundKeys {
+  const found = readKeys(state, database, keys);
+  const [key] = keys;
+  const uploaded = key && areInlineBlobKeys(keys) ? state.findBlob(database, key) : undefined;
+  if (uploaded === undefined) return found;
+  const { blob, bytes, chunkCount, entry } = uploaded;
+  const { chunkBytes, chunksMax, layout } = inlineBlob;
+  if (chunkCount > chunksMax || bytes > chunksMax * chunkBytes) return found;
+  // Every lookup is made even after a miss, so that one round fetches all chunks (D-10).
+  const chunks = Array.from({ length: chunkCount }, (_, chunk) =>
+    state.readBlobChunk(database, blob, chunk),
+  );
+  if (!chunks.every((data) => data !== undefined)) return found;
+  const content = Buffer.concat(chunks);
+  const { versionstamp, expiresAt } = entry;
+  const shared = { versionstamp, ...(expiresAt !== undefined && { expiresAt }) };
+  const entries = keys.map((_, at): StoredEntry | undefined => {
+    if (at === 0)
+      return { ...entry, value: { encoding: 'v8', bytes: encodeBlobHeader(bytes, layout) } };
+    const data = content.subarray((at - 1) * chunkBytes, at * chunkBytes);
+    return data.length === 0 ? undefined : { value: { encoding: 'bytes', bytes: data }, ...shared };
+  });
+  return { ...found, entries, bytes: found.bytes + bytes };
 }
 
 /** Throws `BlobGoneError`. The state must include the commit that stored the blob. */

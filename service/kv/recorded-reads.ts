@@ -63,6 +63,11 @@ export class RecordedReads implements KeyReads {
     return blob;
   }
 
+  /** The chunks of a stored blob never change. */
+  readBlobChunk(database: number, blob: number, chunk: number): Uint8Array | undefined {
+    return this.#state.readBlobChunk(database, blob, chunk);
+  }
+
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined {
     const list = this.#state.findList(range, limit);
     if (list === undefined) return undefined;

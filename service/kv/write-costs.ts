@@ -1,6 +1,6 @@
 /** What a write adds to the backlog of each background task, in the unit of the task's steps. */
 import type { TaskName } from '../../base/scheduler.ts';
-import { keysPerRange, type ClientCommand } from '../../storage/index.ts';
+import { keysPerRange, readInlineCommit, type ClientCommand } from '../../storage/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 
 type Cost = (command: ClientCommand) => number;
@@ -18,7 +18,7 @@ export const writeCosts: Record<TaskName, Cost> = {
     sumOf(command, (each) =>
       each.kind === 'deleteRange' ? keysPerRange : Number('value' in each),
     ),
-  blobs: (command) => (command.kind === 'writeBlob' ? command.data.length : 0),
+  blobs: blobBytes,
   values: storedBytes,
   log: storedBytes,
   held_files: storedBytes,
@@ -32,6 +32,11 @@ export const writeCosts: Record<TaskName, Cost> = {
   directory: none,
   moves: none,
 };
+
+function blobBytes(command: ClientCommand): number {
+  if (command.kind === 'writeBlob') return command.data.length;
+  return command.kind === 'atomic' ? (readInlineCommit(command)?.bytes ?? 0) : 0;
+}
 
 function storedBytes(command: ClientCommand): number {
   if (command.kind === 'writeBlob') return command.data.length;

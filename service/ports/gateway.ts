@@ -66,6 +66,8 @@ export interface KeyReads {
   get(database: DatabaseNumber, key: Uint8Array): StoredEntry | undefined;
   /** Returns undefined unless the key holds an uploaded blob. */
   findBlob(database: DatabaseNumber, key: Uint8Array): StoredBlob | undefined;
+  /** `blob` is from `findBlob`. Also serves a blob that its key has recently given up. */
+  readBlobChunk(database: DatabaseNumber, blob: number, chunk: number): Uint8Array | undefined;
   /** Returns the first entries of a recently listed range from the cache. Undefined means: scan a view. */
   findList(range: EncodedRange, limit: ListLimit): EncodedList | undefined;
   /** Opens a snapshot of the current state in which the caller scans only `lists`. The caller must close it. */
@@ -99,8 +101,6 @@ export interface KvReads
   readonly directory: KvStateMachine['catalog']['directory'];
   /** See `Directory.serves`. */
   serves(database: DatabaseNumber): boolean;
-  /** Also serves a blob that its key has recently given up. */
-  readBlobChunk(database: DatabaseNumber, blob: number, chunk: number): Uint8Array | undefined;
   /** Opens a snapshot of the current state, which the caller must close. Its scans wait in the lane of `user`. */
   view(user: string | undefined): ReadView;
   /** Returns what an unapplied entry may change (G-7). */

@@ -4,21 +4,25 @@ import { asLogIndex, type DatabaseNumber, type Slot, type WallMs } from '../../b
 import type { AtomicOutcome } from './atomic.ts';
 import { databaseNotFound, executeAtomic, refused, rejected } from './atomic.ts';
 import { BackupRecord } from './backup/backup-record.ts';
+import { isBlobIdTaken } from './blobs/blob-record.ts';
 import { Blobs } from './blobs/blobs.ts';
+import { readInlineCommit, type InlineCommit } from './blobs/inline-commit.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import { ClusterVersion } from './cluster-version.ts';
 import { commitStoresMore } from './mutations/mutations.ts';
 import type { Effects, FindRecord, Writes } from './effects.ts';
 import { joinWrites, noWrites } from './effects.ts';
 import { Expiries } from './expiry/expiries.ts';
+import { takeId } from './groups/group-ids.ts';
 import { findRangeRefusal, resolveChecks } from './indexes/index-checks.ts';
 import type { Indexes } from './indexes/indexes.ts';
 import { PointerDraft, type DraftSource } from './indexes/pointer-draft.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
 import { wholeRecord } from './memtable/large-record.ts';
+import { encodeBlobHeader } from './model/blob.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { isUserDataKey, userDataPrefix } from './model/keyspace.ts';
+import { isUserDataKey, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import {
   featureVersions,
   formatVersionstamp,
@@ -198,7 +202,11 @@ export class Executor {
 
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     if (command.after !== undefined && !isInOrder(command, this)) return outOfOrder;
-    const outcome = this.#execute(command, this.stamped(at, command.database));
+    const blob =
+      this.version.current >= featureVersions.wholeBlobs ? readInlineCommit(command) : undefined;
+    const outcome = blob
+      ? this.#commitBlob(command, blob, at)
+      : this.#execute(command, this.stamped(at, command.database));
     const { result, writes } = outcome;
     if (result.kind === 'committed' && this.version.current >= featureVersions.usage) {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
@@ -207,6 +215,30 @@ export class Executor {
       this.usage.markCommitted(command.database, at.now, this.version.current);
     }
     return outcome;
+  }
+
+  /** Commits the header of an uploaded blob, and deletes the chunks of any inline blob that the key had. */
+  #commitBlob(
+    command: AtomicCommand,
+    { header, chunks, bytes }: InlineCommit,
+    at: ApplyPosition,
+  ): AtomicOutcome {
+    if (!this.catalog.isLive(command.database)) return databaseNotFound;
+    const slot = this.catalog.slots.of(command.database);
+    const prefix = userDataPrefix(slot);
+    const stale = command.mutations
+      .slice(1)
+      .filter(({ key }) => this.#findVisibleHead(prefix + textOfBytes(key)) !== undefined)
+      .map(({ key }) => ({ kind: 'delete', key }) as const);
+    const value = { bytes: encodeBlobHeader(bytes), encoding: 'v8' } as const;
+    const mutations = [{ ...header, value }, ...stale];
+    const outcome = this.#execute({ ...command, mutations }, this.stamped(at, command.database));
+    if (outcome.result.kind !== 'committed') return outcome;
+    const { id, writes } = takeId(this, at.index, (each) =>
+      isBlobIdTaken(slot, each, this.findHead),
+    );
+    const stored = this.blobs.add({ id, slot, bytes }, prefix + textOfBytes(header.key), chunks);
+    return { ...outcome, writes: joinWrites(outcome.writes, joinWrites(stored, writes)) };
   }
 
   #execute(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {

@@ -140,15 +140,16 @@ describe('a blob', () => {
   const small = bytesOf(70_000);
 
   test.each([
-    ['a small array', () => small, small, 1],
-    ['a large array', () => large, large, 2],
-    ['a Blob', () => new Blob([large]), large, 2],
-    ['an empty stream', () => new Blob([]).stream(), new Uint8Array(), 2],
-    ['a stream of Node.js', () => Readable.from([small.slice(0, 9), small.slice(9)]), small, 2],
-  ])('from %s round-trips and replaces the one before', async (_, source, bytes, layout) => {
+    ['a small array', () => small, small],
+    ['a large array', () => large, large],
+    ['a Blob', () => new Blob([large]), large],
+    ['a Blob that one get returns', () => new Blob([large.slice(1)]), large.slice(1)],
+    ['an empty stream', () => new Blob([]).stream(), new Uint8Array()],
+    ['a stream of Node.js', () => Readable.from([small.slice(0, 9), small.slice(9)]), small],
+  ])('from %s round-trips and replaces the one before', async (_, source, bytes) => {
     const { versionstamp } = await kv.setBlob(['b'], source(), { expireIn: 60_000 });
-    expect((await kv.get(['b'])).value).toEqual({ blob: layout, bytes: bytes.length });
-    expect(await kv.count({ prefix: ['b'] })).toBe(layout === 1 ? 2 : 0);
+    expect((await kv.get(['b'])).value).toEqual({ blob: 2, bytes: bytes.length });
+    expect(await kv.count({ prefix: ['b'] })).toBe(0);
     const whole = await kv.getBlob(['b']);
     expect(Object.keys(whole)).toEqual(['key', 'value', 'versionstamp']);
     expect(isSame(whole.value, bytes)).toBe(true);
@@ -159,6 +160,20 @@ describe('a blob', () => {
       true,
     );
   });
+
+  test.each([0, 1, 65_536, 65_537, 720_896, 720_897])(
+    'of %i bytes goes away with its key',
+    async (size) => {
+      const [key, range, bytes] = [['gone', 'file'], { prefix: ['gone'] }, bytesOf(size)];
+      await kv.setBlob(key, bytes);
+      expect(isSame((await kv.getBlob(key)).value, bytes)).toBe(true);
+      await kv.set(key, 'plain');
+      expect(await kv.count(range)).toBe(1);
+      await kv.setBlob(key, bytes);
+      await kv.delete(key);
+      expect(await kv.count(range)).toBe(0);
+    },
+  );
 
   test('that is deleted during a read is still read whole', async () => {
     await kv.setBlob(['d'], large);

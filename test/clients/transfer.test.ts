@@ -13,6 +13,7 @@ import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { runTransfer } from '../support/transfer/run-command.ts';
 import { collect, messageLine, typedLine } from '../tools/transfer/fixtures.ts';
 import { runDeno } from './client-process.ts';
+import { setInlineBlob } from '../support/inline-blob.ts';
 
 const clock = new SystemClock();
 const all = new Uint8Array();
@@ -88,9 +89,9 @@ test('blobs and named queues survive both formats and a URL', async () => {
   await using kv = await openKv({ endpoints: [endpoint] });
   const blobs = { large: randomBytes(900_000), inline: randomBytes(720_000), empty: Buffer.of() };
   for (const [name, bytes] of Object.entries(blobs)) {
-    await kv.setBlob([name], name === 'inline' ? bytes : new Blob([bytes]), {
-      expireIn: 3_600_000,
-    });
+    const options = { expireIn: 3_600_000 };
+    if (name === 'inline') await setInlineBlob(kv, [name], bytes, options);
+    else await kv.setBlob([name], new Blob([bytes]), options);
     await kv.set([name, 'child'], 1);
   }
   await kvorum('default', ['import', '-'], { stdin: messageLine(1, 'mail') });
@@ -171,7 +172,7 @@ test('an export with --indexes has what the cluster reads, in both formats and f
   await kv.createIndex('by_tag', { on: ['users'], fields: ['tags[]'] });
   await kv.createIndex('by_value', { on: ['users'], fields: ['.'] });
   await kv.set(['users', 1], { email: 'é@x', tags: ['a', 2n] }, { expireIn: 3_600_000 });
-  await kv.setBlob(['users', 2], randomBytes(70_000));
+  await setInlineBlob(kv, ['users', 2], randomBytes(70_000));
   await kv.set(['users', 2, 'child'], { tags: ['a'] });
   await kv.set(['users', 3], 7);
   await expect(

@@ -8,6 +8,7 @@ import type { Kv } from '../../client/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { runKvorum } from '../support/cluster/command.ts';
 import { hasReached } from '../support/cluster/backup-reach.ts';
+import { setInlineBlob } from '../support/inline-blob.ts';
 
 const blobs = { inline: Buffer.alloc(100_000, 1), uploaded: Buffer.alloc(900_000, 2) };
 let cluster: TestCluster;
@@ -39,7 +40,8 @@ beforeAll(async () => {
   await kvorum('backup', 'start', repository);
   await waitForBackup('0'.repeat(20));
   await using kv = await openKv({ endpoints: endpointsOf(cluster) });
-  for (const [name, bytes] of Object.entries(blobs)) await kv.setBlob(['users', name], bytes);
+  await setInlineBlob(kv, ['users', 'inline'], blobs.inline);
+  await kv.setBlob(['users', 'uploaded'], blobs.uploaded);
   await kv.enqueue('welcome');
   const { versionstamp } = await kv.set(['users', 'ada'], 'Ada');
   before = { versionstamp, time: new Date().toISOString() };

@@ -10,6 +10,7 @@ import { root } from '../clients/client-process.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../support/cluster/kv-cluster.ts';
+import { loadReleasedClients } from '../support/cluster/released-build.ts';
 
 const mib = 1024 * 1024;
 let cluster: TestCluster;
@@ -83,6 +84,23 @@ test('a writer that is killed during its upload changes nothing', async () => {
   expect(Buffer.from((await kv.getBlob(['file'])).value ?? []).toString()).toBe('before');
   expect(await kv.count({ prefix: ['file'] })).toBe(0);
 });
+
+test('the clients of all releases share a small blob, which goes away with its key', async () => {
+  const bytes = Buffer.alloc(700_000, 'blob');
+  for (const [version, client] of await loadReleasedClients()) {
+    const key = ['released', version];
+    await using old = await client.openKv({ endpoints, token, timeoutMs: 30_000 });
+    for (const [writer, reader] of [
+      [old, kv],
+      [kv, old],
+    ]) {
+      await writer.setBlob(key, bytes);
+      expect(bytes.equals((await reader.getBlob(key)).value)).toBe(true);
+      await writer.delete(key);
+      expect(await kv.count({ prefix: ['released'] })).toBe(0);
+    }
+  }
+}, 600_000);
 
 test('a blob of 64 MiB survives the loss of the leader during its upload, and of a node during its read', async () => {
   const written = createHash('sha1');

@@ -139,6 +139,20 @@ export class Blobs {
     return { bytes: size.bytes, writes };
   }
 
+  /** Stores a whole blob that `key` owns. The caller must apply the writes, after those of `track`. */
+  add(
+    { id, slot, bytes }: Pick<BlobRecord, 'id' | 'slot' | 'bytes'>,
+    key: KeyText,
+    chunks: readonly Uint8Array[],
+  ): Writes {
+    const writes: Changes = new Map([[ownerKey(key), String(id)]]);
+    for (const [number, data] of chunks.entries())
+      writes.set(chunkKey(id, number), textOfBytes(data));
+    const size = { bytes, chunkCount: chunks.length, chunkEnd: chunks.length };
+    this.#store(undefined, { id, state: 'owned', slot, removeAt: 0, ...size }, writes);
+    return writes;
+  }
+
   /** See groups/adopt.ts. */
   adopt(id: number, record: RecordText | undefined): Writes {
     const writes: Changes = new Map();

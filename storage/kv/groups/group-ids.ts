@@ -5,8 +5,9 @@
  * overlap, so a new id must also pass over the ids that moves have brought.
  */
 import { featureVersions } from '../../../api/model/index.ts';
-import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
-import type { Executor } from '../executor.ts';
+import type { Catalog } from '../catalog/catalog.ts';
+import type { ClusterVersion } from '../cluster-version.ts';
+import { joinWrites, noWrites, type Effects, type FindRecord, type Writes } from '../effects.ts';
 import { metaIdsKey } from '../model/keyspace.ts';
 
 /** The groups that a cluster can have in its life, including removed ones. Part of the log format (N-6). */
@@ -18,10 +19,15 @@ const idsPerGroup = 2 ** 40;
 const idsEnd = 2 ** 52;
 
 type IsTaken = (id: number) => boolean;
+type IdState = {
+  readonly catalog: Catalog;
+  readonly find: FindRecord;
+  readonly version: ClusterVersion;
+};
 
 /** The caller must apply the writes. The first group also counts in its range, if the log index is taken. */
 export function takeId(
-  { catalog, find, version }: Executor,
+  { catalog, find, version }: IdState,
   index: number,
   isTaken: IsTaken,
 ): { readonly id: number; readonly writes: Writes } {
@@ -40,7 +46,7 @@ export function takeId(
 }
 
 export function withNewId(
-  state: Executor,
+  state: IdState,
   index: number,
   isTaken: IsTaken,
   apply: (id: number) => Effects,

@@ -41,15 +41,10 @@ export type BlobResult = {
   readonly blob: number;
 };
 
-/** Returns `{ blob: 2, bytes }` in V8's format 15, which every client reads. `bytes` is below 2^30. */
-export function encodeBlobHeader(bytes: number): Uint8Array {
+/** Returns `{ blob: layout, bytes }` in V8's format 15, which every client reads. `bytes` is below 2^30. */
+export function encodeBlobHeader(bytes: number, layout: number = uploadedBlob.layout): Uint8Array {
   const [version, beginObject, endObject] = [[0xff, 15], 0x6f, 0x7b] as const;
-  const fields = [
-    ...v8Text('blob'),
-    ...v8Integer(uploadedBlob.layout),
-    ...v8Text('bytes'),
-    ...v8Integer(bytes),
-  ];
+  const fields = [...v8Text('blob'), ...v8Integer(layout), ...v8Text('bytes'), ...v8Integer(bytes)];
   return Uint8Array.of(...version, beginObject, ...fields, endObject, 2);
 }
 

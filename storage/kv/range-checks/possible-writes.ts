@@ -2,6 +2,7 @@
 import type { Mutation, Value } from '../../../api/model/index.ts';
 import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
+import { readInlineCommit } from '../blobs/inline-commit.ts';
 import { decodeCommand } from '../command-codec.ts';
 import type { EarlierState } from '../commands/definition.ts';
 import { mutationOf } from '../mutations/mutations.ts';
@@ -73,10 +74,13 @@ export function possibleWritesOf(
 }
 
 export function writesOfCommit(
-  { database, mutations }: AtomicCommand,
+  command: AtomicCommand,
   applied: LogIndex,
   { catalog: { slots } }: EarlierState,
 ): readonly PossibleWrite[] {
+  const { database, mutations } = command;
+  // Apply may delete the chunk keys that such a commit sets.
+  const isBlob = readInlineCommit(command) !== undefined;
   const prefix = userDataPrefix(slots.of(database));
   const earliest = asLogIndex(applied + 1 + slots.offsetOf(database));
   const writes: PossibleWrite[] = [];
@@ -88,7 +92,8 @@ export function writesOfCommit(
       // The suffix may be any later versionstamp, which is a string part with the tag 02.
       writes.push({
         stores,
-        isLasting: mutation.kind === 'set' && mutation.expiry === undefined && touched === key,
+        isLasting:
+          !isBlob && mutation.kind === 'set' && mutation.expiry === undefined && touched === key,
         start,
         end: mutation.kind === 'setVersionstampedKey' ? `${key}\x03` : end,
       });

@@ -4,6 +4,7 @@ import { KvU64, openKv } from '../../../client/index.ts';
 import type { Kv } from '../../../client/index.ts';
 import type { TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken, slowElections, startKvCluster } from '../../support/cluster/kv-cluster.ts';
+import { setInlineBlob } from '../../support/inline-blob.ts';
 
 let cluster: TestCluster;
 let kv: Kv;
@@ -99,7 +100,8 @@ test('a blob is written, read, shortened and deleted, each in one call', async (
   expect(Buffer.compare((await kv.getBlob(['file'])).value ?? new Uint8Array(), long)).toBe(0);
   await kv.setBlob(['file'], long.subarray(0, 70_000));
   expect((await kv.getBlob(['file'])).value?.length).toBe(70_000);
-  expect(await kv.count({ prefix: ['file'] })).toBe(2);
+  expect(await kv.count({ prefix: ['file'] })).toBe(0);
+  await setInlineBlob(kv, ['file'], long);
   await kv.deleteBlob(['file']);
   expect(await kv.count({ prefix: ['file'] })).toBe(0);
 });

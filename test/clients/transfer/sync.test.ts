@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { chance, seededRandom } from '../../../verify/sim/seeded-random.ts';
 import { shareMoving } from '../../support/transfer/moving.ts';
 import { messageLine, typedLine } from '../../tools/transfer/fixtures.ts';
+import { setInlineBlob } from '../../support/inline-blob.ts';
 
 const start = shareMoving();
 const draw = (random, min, max) => min + Math.floor(random.next() * (max - min + 1));
@@ -266,13 +267,27 @@ test('a repeat doubles no message, and cancels those that the source has handled
   expect(await sync(second)).toContain('others enqueued or handled messages');
 });
 
+test.each([
+  ['as entries', setInlineBlob],
+  ['by setBlob', (kv, key, bytes) => kv.setBlob(key, bytes)],
+])('a lone small blob that is stored %s equals its copy', async (_, store) => {
+  const to = await start();
+  await using kv = await to.other.open();
+  await store(kv, ['file'], randomBytes(70_000));
+  await to.run('import', to.other.url);
+  expect(await to.run('import', to.other.url, '--verify')).not.toMatch(/^exit/);
+  await kv.deleteBlob(['file']);
+});
+
 test('blobs of another Kvorum are compared, and uploaded only if they differ', async () => {
   const to = await start();
   await using kv = await to.other.open();
   const from = { kv, url: to.other.url };
   const blobs = { inline: randomBytes(200_000), large: randomBytes(1_000_000), empty: Buffer.of() };
   const store = (name) =>
-    from.kv.setBlob([name], name === 'inline' ? blobs[name] : new Blob([blobs[name]]));
+    name === 'inline'
+      ? setInlineBlob(kv, [name], blobs[name])
+      : kv.setBlob([name], new Blob([blobs[name]]));
   await Promise.all(Object.keys(blobs).map(store));
   await Promise.all(['a', 'z'].map((part) => from.kv.set(['large', part], 1)));
   const sync = () => to.run('import', from.url, '--sync', '--delete');

@@ -3,7 +3,8 @@ import { asWallMs } from '../../../base/brand.ts';
 import { codeOf } from '../../../base/errors.ts';
 import { WatchResponse } from '../../../protos/gen/kv.ts';
 import { LastMessage, WatchMessages } from '../../../rpc/codec/watch-codec.ts';
-import { ChangesHub, readKeys, WatchHub } from '../../../service/index.ts';
+import { ChangesHub, WatchHub } from '../../../service/index.ts';
+import { readKeys } from '../../../service/kv/read-keys.ts';
 import { term } from '../../support/storage/driven-machine.ts';
 import {
   creationOf,

@@ -49,7 +49,8 @@ export function mutationsOf(
   };
   const setOf = (entry: Entry): Mutation =>
     expiring({ kind: 'set', key: entry.key, value: entry.value }, entry);
-  if (unit.kind === 'entry') return [setOf(unit), ...(unit.parts ?? []).map(setOf)];
+  // With the header first, a node could store a lone blob as uploaded, and the copy would differ from its source.
+  if (unit.kind === 'entry') return [...(unit.parts ?? []), unit].map(setOf);
   return [expiring({ kind: 'setBlob', key: unit.key, blob: upload, bytes: unit.blobBytes }, unit)];
 }
 

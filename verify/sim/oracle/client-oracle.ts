@@ -114,6 +114,10 @@ export class ClientOracle {
     this.#committedIndex = committedIndex;
   }
 
+  get clusterVersion(): number {
+    return this.#gate.version;
+  }
+
   /** Returns the lowest valid position for `operation` if it is invoked now. */
   floorOf(operation: Operation): number {
     if (operation.kind === 'atomic' || operation.consistency === 'strong') return this.strongFloor;

@@ -1,11 +1,18 @@
 /**
  * Uploads small blobs, chunk by chunk through any node, and commits them among the keys of the range workload. It also
  * repeats and omits chunks, aborts, stalls and dies, and uses databases that are being dropped. The oracle learns each
- * outcome from the log.
+ * outcome from the log. From cluster version 6, it also sends blobs in the inline layout.
  */
 import type { Random } from '../../../base/random.ts';
 import { BlobClient, encodeAtomicRequest } from '../../../client/core/index.ts';
-import { uploadedBlob, type Mutation } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  inlineBlob,
+  inlineChunkKeys,
+  uploadedBlob,
+  type Mutation,
+} from '../../../api/model/index.ts';
+import { encodeBlobHeader } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import { between, chance, pick } from '../seeded-random.ts';
@@ -27,6 +34,7 @@ const mishapShare = 0.07;
 export type BlobWriterDeps = {
   readonly cluster: Cluster;
   readonly catalog: CatalogModel;
+  readonly oracle: { readonly clusterVersion: number };
   readonly random: Random;
   readonly script: RangeScript;
   /** Commits to the default database. */
@@ -59,10 +67,32 @@ export class BlobWriter {
     const { cluster, catalog, random } = this.#deps;
     while (!this.#isStopped) {
       const database = chance(random, 0.5) ? 0 : pick(random, catalog.sharedNumbers);
-      await this.#upload(database).catch(ignoreCallError);
+      const isInline =
+        this.#deps.oracle.clusterVersion >= featureVersions.wholeBlobs && chance(random, 0.3);
+      await (isInline ? this.#setInline(database) : this.#upload(database)).catch(ignoreCallError);
       await cluster.scheduler.sleep(between(random, 0, pauseMsMax));
     }
     this.isIdle = true;
+  }
+
+  /** Sends the commit of the client's `setBlob`, which can have no other mutation. */
+  async #setInline(database: number): Promise<void> {
+    const { random, script } = this.#deps;
+    const key = bytesOf(pick(random, blobKeys));
+    const [bytes, expiry] = [bytesOf(`inline ${random.next()}`), script.expiry()];
+    const header = {
+      encoding: 'v8',
+      bytes: encodeBlobHeader(bytes.length, inlineBlob.layout),
+    } as const;
+    const chunks = inlineChunkKeys(key).map((chunkKey, number): Mutation =>
+      number === 0
+        ? { kind: 'set', key: chunkKey, value: { encoding: 'bytes', bytes }, ...expiry }
+        : { kind: 'delete', key: chunkKey },
+    );
+    await this.#writeUnmarked(database, [
+      { kind: 'set', key, value: header, ...expiry },
+      ...chunks,
+    ]);
   }
 
   async #upload(database: number): Promise<void> {
@@ -110,13 +140,14 @@ export class BlobWriter {
 
   async #write(database: number, mutations: readonly Mutation[]): Promise<void> {
     const { cluster, random, script, client } = this.#deps;
-    if (database === 0) {
-      const write = script.write(this.#number, mutations);
-      await new Promise((resolve) => {
-        client.call(pick(random, cluster.hosts), write, resolve);
-      });
-      return;
-    }
+    if (database !== 0) return await this.#writeUnmarked(database, mutations);
+    const write = script.write(this.#number, mutations);
+    await new Promise((resolve) => {
+      client.call(pick(random, cluster.hosts), write, resolve);
+    });
+  }
+
+  async #writeUnmarked(database: number, mutations: readonly Mutation[]): Promise<void> {
     const request = encodeAtomicRequest({ checks: [], mutations });
     await this.#call((node, deadline) =>
       node.serve(kvMethods.Atomic.path, request, deadline, database),

@@ -3,7 +3,12 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { aliasOf } from '../../../../storage/kv/blobs/blob-record.ts';
 import { encodeBlobHeader } from '../../../../storage/kv/model/blob.ts';
-import { encodeKey, uploadedBlob, type Mutation } from '../../../../api/model/index.ts';
+import {
+  encodeKey,
+  inlineChunkKeys,
+  uploadedBlob,
+  type Mutation,
+} from '../../../../api/model/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 
@@ -184,6 +189,61 @@ test('an inline blob keeps its chunks in step with its expiry, and loses them to
   });
   driven.commit(setBlob(driven.upload(chunks)));
   expect(driven.machine.get(0, encodeKey(chunkKey))).toBeUndefined();
+});
+
+/** The mutations of the client's `setBlob`. */
+function inlineOf(length: number, expiry = {}): Mutation[] {
+  const value = { encoding: 'v8', bytes: encodeBlobHeader(length, 1) } as const;
+  const rest = inlineChunkKeys(key).map((chunkKey, number): Mutation => {
+    const size = Math.min(65_536, length - number * 65_536);
+    if (size <= 0) return { kind: 'delete', key: chunkKey };
+    const bytes = new Uint8Array(size).fill(number);
+    return { kind: 'set', key: chunkKey, value: { encoding: 'bytes', bytes }, ...expiry };
+  });
+  return [{ kind: 'set', key, value, ...expiry }, ...rest];
+}
+
+const chunkEntries = ({ machine }: DrivenMachine) =>
+  inlineChunkKeys(key).filter((chunkKey) => machine.get(0, chunkKey) !== undefined).length;
+
+test('from version 6, an inline blob is stored as uploaded, in place of any earlier blob', async () => {
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
+  driven.commit(...inlineOf(200_000));
+  expect([chunkEntries(driven), driven.machine.findBlob(0, key)]).toEqual([4, undefined]);
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  driven.commit(...inlineOf(1));
+  driven.commit(...inlineOf(65_537));
+  await driven.restart();
+  const found = driven.machine.findBlob(0, key);
+  expect([chunkEntries(driven), found?.bytes]).toEqual([0, 65_537]);
+  expect(driven.machine.readBlobChunk(0, found?.blob, 1)).toEqual(Buffer.of(1));
+  driven.commit({ kind: 'delete', key });
+  expect(await afterGrace(driven)).toEqual([]);
+});
+
+test('an inline blob leaves nothing if it expires, or if its check fails', async () => {
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  driven.commit(...inlineOf(9, { expiry: { kind: 'in', ms: 0 } }));
+  const checks = [{ key, versionstamp: new Uint8Array(10) }];
+  expect(driven.apply(atomic({ checks, mutations: inlineOf(9) }))?.kind).toBe('conflict');
+  expect(await afterGrace(driven)).toEqual([]);
+});
+
+test.each<[string, number, Partial<Mutation>]>([
+  ['a chunk of another size', 1, { value: bytesValue(1) }],
+  ['a chunk with another expiry', 1, { expiry: { kind: 'in', ms: 60_000 } }],
+  ['a surplus chunk', 2, { kind: 'set', value: bytesValue(1) }],
+  ['another key', 11, { key: encodeKey(['other']) }],
+  ['no header', 0, { value: bytesValue(1) }],
+])('a commit with %s is stored as it is', async (_, position, change) => {
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  const mutations = inlineOf(9);
+  driven.commit(...mutations.with(position, { ...mutations[position], ...change }));
+  expect(chunkEntries(driven)).toBeGreaterThan(0);
+  expect(await driven.storedKeys('b')).toEqual([]);
 });
 
 test('aliases are part of the stored format, and never change', () => {

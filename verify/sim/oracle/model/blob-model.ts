@@ -1,6 +1,11 @@
 /** Reference model of uploaded blobs. It keeps the bytes of every blob that a commit stored, for late readers. */
-import { uploadedBlob } from '../../../../api/model/index.ts';
-import type { BlobCommand, BlobOutcome, Command } from '../../../../storage/index.ts';
+import { inlineBlob, uploadedBlob } from '../../../../api/model/index.ts';
+import type {
+  AtomicCommand,
+  BlobCommand,
+  BlobOutcome,
+  Command,
+} from '../../../../storage/index.ts';
 import { textOf } from './model-key.ts';
 import type { At } from './queue-model.ts';
 
@@ -42,6 +47,28 @@ export class BlobModel {
     if (!isClients) return undefined;
     const blob = command.kind === 'beginBlob' ? (at.stamp ?? at.index) : command.blob;
     return `${isLive(command.database) ? this.#execute(command, blob, at.now) : 'notFound'} ${blob}`;
+  }
+
+  /**
+   * Returns the commit that an inline blob stands for: that of an upload with the id `blob`. The workload sends such a
+   * blob only from cluster version 6, and no other commit has a chunk key.
+   */
+  asUpload(command: AtomicCommand, blob: number, now: number): AtomicCommand {
+    const [header, ...rest] = command.mutations;
+    const hasChunks = rest.some(({ key }) => textOf(key).includes(inlineBlob.chunkPart));
+    if (header?.kind !== 'set' || !hasChunks) return command;
+    const chunks = rest.flatMap((each) => (each.kind === 'set' ? [textOf(each.value.bytes)] : []));
+    this.#uploads.set(blob, {
+      database: command.database,
+      chunks: new Map(chunks.entries()),
+      usedAt: now,
+    });
+    const { key, expiry } = header;
+    const bytes = chunks.join('').length;
+    return {
+      ...command,
+      mutations: [{ kind: 'setBlob', key, blob, bytes, ...(expiry && { expiry }) }],
+    };
   }
 
   /** Returns the size of an upload that has no gap. */

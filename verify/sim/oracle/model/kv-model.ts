@@ -146,8 +146,9 @@ export class KvModel {
     command: AtomicCommand,
     { index, order }: { readonly index: number; readonly order: number },
   ): CommitOutcome {
-    const commit = new CommitModel(command, {
-      index: this.stamps.stampAt(index),
+    const stamp = this.stamps.stampAt(index);
+    const commit = new CommitModel(this.blobs.asUpload(command, stamp, this.#now), {
+      index: stamp,
       now: this.#now,
       keys: this.keys,
       find: (key) => {
