@@ -12,14 +12,26 @@
 import { isBytes } from '../base/realms.ts';
 import { inlineBlob, uploadedBlob } from '../api/model/index.ts';
 import { planSet } from './atomic-operation.ts';
+import type { Calls } from './internal/calls.ts';
 import type { PlannedMutation } from './internal/commit.ts';
-import { checkKey } from './internal/keys.ts';
-import type { KvBytes, KvEntryMaybe, KvKey, KvSetOptions } from './types.ts';
+import { toEntriesMaybe } from './internal/entries.ts';
+import { iterableStream } from './internal/iterable-stream.ts';
+import { checkKey, encodeReadKey } from './internal/keys.ts';
+import type {
+  KvBlobStreamEntry,
+  KvBytes,
+  KvEntryMaybe,
+  KvKey,
+  KvReadOptions,
+  KvSetOptions,
+} from './types.ts';
 import type { ValueCodec } from './internal/values.ts';
 
 const { layout, chunkPart, chunkBytes, chunksMax } = inlineBlob;
 const bytesMax = chunksMax * chunkBytes;
 
+/** The entries of `blobKeys`. */
+export type BlobEntries = readonly KvEntryMaybe<unknown>[];
 type EntryMutation = Extract<PlannedMutation, { readonly key: KvKey }>;
 
 export function chunkKeys(key: KvKey): readonly KvKey[] {
@@ -43,10 +55,19 @@ export function isStreamed(head: unknown): boolean {
   );
 }
 
-/** Takes the entries of `blobKeys`. Returns true for a header with no chunks beside it, as an index shows it. */
-export function lacksChunks([head, first]: readonly KvEntryMaybe<unknown>[]): boolean {
-  if (head === undefined || head.versionstamp === null || isStreamed(head.value)) return false;
-  return lengthOf(head.value) > 0 && first?.versionstamp === null;
+export async function readBlobEntries(
+  calls: Calls,
+  keys: readonly KvKey[],
+  options: KvReadOptions,
+): Promise<BlobEntries> {
+  const found = await calls.reads.get(keys.map(encodeReadKey), options);
+  return toEntriesMaybe<unknown[]>(calls.codec, found, keys);
+}
+
+/** Returns false for a blob that must be streamed, and for a header with no chunks beside it, as an index shows it. */
+export function isWhole([head, first]: BlobEntries): boolean {
+  if (head === undefined || head.versionstamp === null) return true;
+  return !isStreamed(head.value) && (lengthOf(head.value) === 0 || first?.versionstamp !== null);
 }
 
 /** `bytes` must pass `fitsEntries`. */
@@ -72,10 +93,7 @@ export function planDeleteBlob(key: KvKey): readonly EntryMutation[] {
  * Assembles a blob from the entries of `blobKeys`. Throws `TypeError` if the key holds no blob or a chunk was
  * overwritten.
  */
-export function joinBlob(
-  key: KvKey,
-  [head, ...chunks]: readonly KvEntryMaybe<unknown>[],
-): KvEntryMaybe<KvBytes> {
+export function joinBlob(key: KvKey, [head, ...chunks]: BlobEntries): KvEntryMaybe<KvBytes> {
   if (head === undefined || head.versionstamp === null) {
     return { key, value: null, versionstamp: null };
   }
@@ -91,6 +109,19 @@ export function joinBlob(
     value.set(bytes, start);
   }
   return { ...head, value };
+}
+
+/** Like `joinBlob`, for `getBlobStream`. */
+export function streamBlob(key: KvKey, entries: BlobEntries): KvBlobStreamEntry {
+  const whole = joinBlob(key, entries);
+  if (whole.versionstamp === null) return whole;
+  const value = iterableStream<KvBytes>({
+    start: (controller) => {
+      if (whole.value.length > 0) controller.enqueue(whole.value);
+      controller.close();
+    },
+  });
+  return { ...whole, value, size: whole.value.length };
 }
 
 function lengthOf(head: unknown): number {

@@ -1,18 +1,33 @@
 /** Blobs of any size: uploaded in chunks that lie outside the user's keys, then committed in one mutation. */
+import { compareBytes } from '../base/byte-arrays.ts';
 import type { Timer } from '../base/clock.ts';
 import { isBlob, isBytes } from '../base/realms.ts';
 import { blobBytesMax } from '../api/limits.ts';
 import { formatVersionstamp } from '../api/model/index.ts';
+import { planSet } from './atomic-operation.ts';
+import {
+  blobKeys,
+  chunkKeys,
+  isStreamed,
+  joinBlob,
+  readBlobEntries,
+  streamBlob,
+} from './blob-entries.ts';
+import type { BlobEntries } from './blob-entries.ts';
 import type { Calls } from './internal/calls.ts';
+import { encodeOnlyMutation, type PlannedMutation } from './internal/commit.ts';
 import { iterableStream } from './internal/iterable-stream.ts';
 import { decodeStoredKey, badArgument, encodeReadKey } from './internal/keys.ts';
+import { ifPresent } from './internal/markers.ts';
 import type {
   KvBlobSource,
   KvBlobStreamEntry,
   KvBytes,
   KvCallOptions,
+  KvEntryMaybe,
   KvKey,
   KvReadOptions,
+  KvSetOptions,
 } from './types.ts';
 import { KvorumCallError, notApplied } from './core/errors.ts';
 import type { BlobPieces } from './core/blob-upload.ts';
@@ -22,30 +37,39 @@ import type { BlobPart } from './core/blob-client.ts';
 type Uploaded = { readonly blob: number; readonly bytes: number };
 
 type Upload = {
+  readonly key: KvKey;
   readonly source: KvBlobSource;
-  readonly options: KvCallOptions;
+  readonly options: KvSetOptions & KvCallOptions;
   readonly ticket: Ticket;
 };
 
 /** A silent source gives way after this share of the timeout, just before the calls that wait for the upload would fail. */
 const silentShare = 0.8;
 const silenceCheckMs = 50;
+/** An index key may pass to another entry between two reads. */
+const indexReadsMax = 10;
 
-/** Uploads `source` and passes it to `commit`. Throws `TypeError` for a source that is invalid or too large. */
+/** Uploads `source` and passes the mutations that store it to `commit`. Throws `TypeError` for a source that is invalid or too large. */
 export async function uploadBlob<Result>(
   calls: Calls,
-  { source, options, ticket }: Upload,
-  commit: (uploaded: Uploaded) => Promise<Result>,
+  { key, source, options, ticket }: Upload,
+  commit: (mutations: readonly PlannedMutation[]) => Promise<Result>,
 ): Promise<Result> {
+  // Fails now, not after the upload, if the key or the expiry is invalid. Reads and deletes use all these keys.
+  for (const each of blobKeys(key)) encodeOnlyMutation(planSet(calls.codec, each, null, options));
+  const { expireIn } = options;
+  // A change of expiry fails for an absent key.
+  const condition =
+    ifPresent in options ? [{ type: 'setExpiry', key, expiry: undefined } as const] : [];
   const { timeoutMs } = calls.reads.optionsOf(options);
   calls.checkOpen();
   options.signal?.throwIfAborted();
   const { pieces, cancel } = openSource(source);
   const end = calls.link(options.signal);
   const progress = { isCommitting: false };
-  const commitUploaded = async (uploaded: Uploaded): Promise<Result> => {
+  const commitUploaded = async ({ blob, bytes }: Uploaded): Promise<Result> => {
     progress.isCommitting = true;
-    return await commit(uploaded);
+    return await commit([...condition, { type: 'setBlob', key, blob, bytes, expireIn }]);
   };
   try {
     const { signal } = end;
@@ -104,8 +128,65 @@ async function* watchSource(
   }
 }
 
+/** Ends a `getBlob` whose first entries were not the whole blob. */
+export async function fetchBlob(
+  calls: Calls,
+  first: BlobEntries,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<KvEntryMaybe<KvBytes>> {
+  const entries = await followIndex(calls, first, key, options);
+  if (entries !== undefined) return joinBlob(key, entries);
+  const streamed = await downloadBlob(calls, key, options);
+  if (streamed.versionstamp === null) return streamed;
+  const { size, ...entry } = streamed;
+  const value = new Uint8Array(size);
+  let at = 0;
+  for await (const data of entry.value) {
+    value.set(data, at);
+    at += data.length;
+  }
+  return { ...entry, value };
+}
+
+/** Like `fetchBlob`, for `getBlobStream`. */
+export async function fetchBlobStream(
+  calls: Calls,
+  first: BlobEntries,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<KvBlobStreamEntry> {
+  const entries = await followIndex(calls, first, key, options);
+  return entries ? streamBlob(key, entries) : await downloadBlob(calls, key, options);
+}
+
+/** Reads an index key, and the chunks under its primary key, from one snapshot. Returns undefined if the blob must be streamed. */
+async function followIndex(
+  calls: Calls,
+  first: BlobEntries,
+  key: KvKey,
+  options: KvReadOptions,
+): Promise<BlobEntries | undefined> {
+  if (isStreamed(first[0]?.value)) return undefined;
+  let owner = key;
+  for (let reads = 0; reads < indexReadsMax; reads += 1) {
+    const entries = await readBlobEntries(calls, [key, ...chunkKeys(owner)], {
+      ...options,
+      withPrimaryKey: true,
+    });
+    const [head] = entries;
+    if (head === undefined || head.versionstamp === null) return entries;
+    if (isStreamed(head.value)) return undefined;
+    const { primaryKey = key } = head;
+    if (options.withPrimaryKey !== true) delete head.primaryKey;
+    if (compareBytes(encodeReadKey(primaryKey), encodeReadKey(owner)) === 0) return entries;
+    owner = primaryKey;
+  }
+  throw new TypeError('this index key keeps passing to other blobs; read one by its primary key');
+}
+
 /** Resolves when the blob's size is known. Its chunks are then fetched as the stream is read. */
-export async function downloadBlob(
+async function downloadBlob(
   calls: Calls,
   key: KvKey,
   options: KvReadOptions,

@@ -2,7 +2,7 @@
  * What `kvorum-web/lazy` downloads on first use. In that build, an import of a module below leads to stand-ins.ts instead;
  * see scripts/build-web.mjs. So none of this code may throw synchronously, or take a place among the calls (A-12), in a program's call.
  */
-export { downloadBlob, uploadBlob } from '../blob-streams.ts';
+export { fetchBlob, fetchBlobStream, uploadBlob } from '../blob-streams.ts';
 export { readChanges } from '../change-events.ts';
 export { BlobClient } from '../core/blob-client.ts';
 export { errorText } from '../core/queue/error-text.ts';

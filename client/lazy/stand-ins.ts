@@ -56,8 +56,11 @@ export const uploadBlob: Parts['uploadBlob'] = (calls, upload, commit) =>
     parts.uploadBlob(calls, { ...upload, options }, commit),
   );
 
-export const downloadBlob: Parts['downloadBlob'] = (calls, key, options) =>
-  withParts(calls, options, (parts, own) => parts.downloadBlob(calls, key, own));
+export const fetchBlob: Parts['fetchBlob'] = (calls, first, key, options) =>
+  withParts(calls, options, (parts, own) => parts.fetchBlob(calls, first, key, own));
+
+export const fetchBlobStream: Parts['fetchBlobStream'] = (calls, first, key, options) =>
+  withParts(calls, options, (parts, own) => parts.fetchBlobStream(calls, first, key, own));
 
 export const listenToQueue: Parts['listenToQueue'] = async (params, deps) => {
   const parts = download.code ?? (await partsOfStream(deps.clock, params));

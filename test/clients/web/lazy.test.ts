@@ -107,8 +107,8 @@ test('each rare call works as the first of its page', async () => {
   const queue = `const topic = crypto.randomUUID(), queue = kv.queue(topic); await kv.enqueue('job', { topic });`;
   const steps = [
     [`await kv.transaction((tx) => tx.set(['a'], 1)); return (await kv.get(['a'])).value`, 1],
-    [`return (await kv.setBlob(['blob'], new Blob(['four']))).ok`, true],
-    [`return await new Blob([(await kv.getBlob(['blob'])).value]).text()`, 'four'],
+    [`return (await kv.setBlob(['blob'], new Blob(['four'.padEnd(800_000)]))).ok`, true],
+    [`return (await new Blob([(await kv.getBlob(['blob'])).value]).text()).trim()`, 'four'],
     [`return (await kv.changes({ prefix: ['a'] }).next()).value.kind`, 'progress'],
     [`await kv.createIndex('names', { on: ['users'], fields: ['name'] }); return 1`, 1],
     [`return (await kv.indexes())[0].name`, 'names'],
