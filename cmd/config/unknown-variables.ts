@@ -26,11 +26,10 @@ const known: ReadonlySet<string> = new Set([
   'MESSAGE_ID',
   'ORDERING_KEY',
   'TICK',
-  // These belong to `up`, `chaos`, the Compose file and the examples.
+  // These belong to `up`, `chaos` and the Compose file.
   'UP_ROUTES',
   'CHAOS_SETUP',
   'IMAGE',
-  'TOKEN',
 ]);
 
 /** What Kubernetes adds for a service named `kvorum` or `kvorum-*`, and Docker for such a link. */
