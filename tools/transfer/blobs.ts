@@ -73,7 +73,7 @@ export function requireNoDanglingBlob(entry: Entry): Entry {
 export async function* splitBlob(
   header: Omit<Entry, 'value'>,
   bytes: number,
-  content: AsyncIterable<Uint8Array>,
+  content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
 ): Pages {
   yield [{ ...header, value: { encoding: 'v8', bytes: serialize({ [exportedField]: bytes }) } }];
   let number = 0;

@@ -1,6 +1,6 @@
 /** A Kvorum database, and how to read all of it. */
 import type { ScrubStatus } from '../../api/index.ts';
-import { encodeCursor } from '../../api/model/index.ts';
+import { encodeCursor, inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
 import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
@@ -19,6 +19,8 @@ import type { Entry, Message, Notes, Pages } from './item.ts';
 import { earlyMessageBytesMax, readMessages, type MessagePage } from './messages.ts';
 
 const statusTimeoutMs = 3000;
+/** Each blob takes a request, so small ones are read together. The bytes are the most that a get returns of a blob. */
+const blobsAtOnce = { countMax: 32, bytesMax: inlineBlob.chunksMax * inlineBlob.chunkBytes };
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs' | 'call'>;
@@ -152,12 +154,17 @@ async function* list(database: Database, prefix: Uint8Array): AsyncGenerator<Lis
 
 async function* entriesOf(database: Database, listed: readonly Entry[], notes: Notes): Pages {
   const entries: Entry[] = [];
-  for (const entry of listed) {
+  let small: SmallBlobs = new Map();
+  for (const [at, entry] of listed.entries()) {
     if (isMarkerKey(entry.key)) {
       notes.add('an import into the database is unfinished; its progress marker was left out');
     } else if (readHeader(entry.value)?.layout === 'uploaded') {
       yield entries.splice(0);
-      yield* readBlob(database, entry, notes);
+      if (!small.has(entry)) small = await readSmallBlobs(database, listed.slice(at));
+      const content = small.get(entry);
+      yield* content
+        ? splitBlob(entry, content.length, [content])
+        : readBlob(database, entry, notes);
     } else {
       entries.push(entry);
     }
@@ -168,6 +175,34 @@ async function* entriesOf(database: Database, listed: readonly Entry[], notes: N
 function toEntry({ key, value, versionstamp, expireAtMs }: ListPage['entries'][number]): Entry {
   invariant(value !== undefined, 'a listed entry has a value');
   return { kind: 'entry', key, value, versionstamp, expireAtMs: expireAtMs ?? undefined };
+}
+
+/** The content is undefined if `readBlob` must read it. */
+type SmallBlobs = ReadonlyMap<Entry, Uint8Array | undefined>;
+
+/** Reads the first blobs among `listed`, as many as `blobsAtOnce` allows. */
+async function readSmallBlobs(database: Database, listed: readonly Entry[]): Promise<SmallBlobs> {
+  if (database.keepsBlob !== undefined) return new Map();
+  const chosen: Entry[] = [];
+  let bytes = 0;
+  for (const entry of listed) {
+    const header = readHeader(entry.value);
+    if (header?.layout !== 'uploaded') continue;
+    bytes += header.bytes;
+    if (bytes > blobsAtOnce.bytesMax || chosen.length === blobsAtOnce.countMax) break;
+    chosen.push(entry);
+  }
+  const contents = await Promise.all(chosen.map(async (entry) => await getBlob(database, entry)));
+  return new Map(chosen.map((entry, at) => [entry, contents[at]]));
+}
+
+/** Returns undefined if the blob has changed, the node is older than release 0.6.0, or the get fails. */
+async function getBlob({ kv, reads }: Database, listed: Entry): Promise<Uint8Array | undefined> {
+  const keys = [listed.key, ...inlineChunkKeys(listed.key)];
+  const [head, ...chunks] = (await kv.read(keys, reads).catch(() => undefined))?.entries ?? [];
+  const isInline = head?.value !== undefined && readHeader(head.value)?.layout === 'inline';
+  if (!isInline || !isUnchanged(listed, head.versionstamp)) return undefined;
+  return Buffer.concat(chunks.flatMap(({ value }) => (value ? [value.bytes] : [])));
 }
 
 async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages {
@@ -200,8 +235,12 @@ async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages
   );
 }
 
+function isUnchanged(listed: Entry, now: Uint8Array | undefined): boolean {
+  return now !== undefined && asBuffer(now).equals(listed.versionstamp ?? now);
+}
+
 function noteChange(listed: Entry, now: Uint8Array | undefined, notes: Notes): void {
-  if (now !== undefined && asBuffer(now).equals(listed.versionstamp ?? now)) return;
+  if (isUnchanged(listed, now)) return;
   notes.add('a blob was replaced or deleted meanwhile, and is in its later state');
 }
 

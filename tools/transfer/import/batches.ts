@@ -11,7 +11,10 @@ import { validate } from './validate.ts';
 /** Leaves room for the marker. Only an inline blob is larger, which fits a commit of its own. */
 export const batchBytesMax = 512 * 1024;
 
-/** A chunk of a blob is alone in its batch. `start` and `end` are the positions before and after the batch. */
+/** A batch's blobs are uploaded at once. */
+const blobsMax = 32;
+
+/** A chunk is alone in its batch, unless it is a whole blob. `start` and `end` are the positions before and after the batch. */
 export type Batch = {
   readonly units: readonly Unit[];
   readonly start: Position;
@@ -56,8 +59,8 @@ export async function* batchesOf(
         continue;
       }
       validate(unit, nowMs);
-      const unitSlots = unit.kind === 'chunk' ? slotsMax : slotsOf(unit);
-      const unitBytes = bytesOf(unit);
+      const unitSlots = slotsOf(unit, slotsMax);
+      const unitBytes = bytesOf(unit) + (unit.kind === 'chunk' ? unit.data.length : 0);
       if (units.length > 0 && (slots + unitSlots > slotsMax || bytes + unitBytes > batchBytesMax))
         yield cut();
       units.push(unit);
@@ -94,7 +97,9 @@ function isAnchor(unit: Unit): boolean {
   return unit.kind === 'entry' && unit.parts === undefined && unit.isAmidBlob !== true;
 }
 
-function slotsOf(unit: Unit): number {
+function slotsOf(unit: Unit, slotsMax: number): number {
+  if (unit.kind === 'chunk')
+    return unit.number === 0 && unit.isLast ? Math.floor(slotsMax / blobsMax) : slotsMax;
   return unit.kind === 'entry' && unit.parts !== undefined ? 1 + inlineBlob.chunksMax : 1;
 }
 

@@ -61,7 +61,7 @@ class Import {
   readonly #keys: StampedKeys;
   readonly #stamps: SourceStamps;
   #progress = noProgress;
-  /** The id of the current blob's upload. */
+  /** The id of the upload to which the next chunk may belong. */
   #upload = 0;
   #hasQueues = false;
   #wasEmpty: boolean | undefined;
@@ -166,11 +166,13 @@ class Import {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
     await this.#stamps.pass(this.#marker);
-    const [first] = batch.units;
-    if (first?.kind === 'chunk') {
-      await this.#uploadChunk(first);
-      if (!first.isLast) return;
-    }
+    const chunks = batch.units.filter((unit) => unit.kind === 'chunk');
+    const uploads = new Map<Keyed, number>(
+      await Promise.all(
+        chunks.map(async (chunk) => [chunk, await this.#uploadChunk(chunk)] as const),
+      ),
+    );
+    if (chunks[0]?.isLast === false) return;
     const plan = await this.#plan(batch);
     let { entries } = plan;
     if (ifExists === 'fail' && (await isVacant?.()) !== true)
@@ -181,13 +183,14 @@ class Import {
     }
     for (;;) {
       const progress = this.#after(batch, plan, plan.entries.length - entries.length);
-      const failed = await this.#marker.commit(this.#toWrite(entries, plan.messages), progress);
+      const write = this.#toWrite(entries, plan.messages, uploads);
+      const failed = await this.#marker.commit(write, progress);
       if (failed.length === 0) break;
       entries = entries.filter((_, at) => !failed.includes(at));
     }
     this.#progress = this.#marker.progress;
-    if (first?.kind === 'chunk' && entries.length === 0)
-      await this.#database.kv.blobs.abort(this.#upload);
+    const unused = [...uploads].filter(([chunk]) => !entries.includes(chunk));
+    await Promise.all(unused.map(([, upload]) => this.#database.kv.blobs.abort(upload)));
   }
 
   async #plan({ units }: Batch): Promise<Plan> {
@@ -237,19 +240,29 @@ class Import {
     return this.#wasEmpty ? findRepeated(entries) : await findExisting(kv, entries);
   }
 
-  async #uploadChunk({ number, data }: Chunk): Promise<void> {
+  /** Returns the id of the upload. */
+  async #uploadChunk({ number, data }: Chunk): Promise<number> {
     const { blobs } = this.#database.kv;
-    if (number === 0) this.#upload = await blobs.begin();
-    await blobs.write({ blob: this.#upload, chunk: number, data });
+    const blob = number === 0 ? await blobs.begin() : this.#upload;
+    this.#upload = blob;
+    await blobs.write({ blob, chunk: number, data });
+    return blob;
   }
 
-  #toWrite(entries: readonly Keyed[], messages: readonly Message[]): AtomicWrite {
+  #toWrite(
+    entries: readonly Keyed[],
+    messages: readonly Message[],
+    uploads: ReadonlyMap<Keyed, number>,
+  ): AtomicWrite {
     const checked = this.#options.ifExists === 'skip' ? entries : [];
     const mutations: Mutation[] = [];
     const { expiries: rules = [], clock } = this.#options;
-    const context = { upload: this.#upload, rules, nowMs: clock.wall() };
+    const context = { upload: 0, rules, nowMs: clock.wall() };
     for (const entry of entries) {
-      mutations.push(...mutationsOf(entry, context));
+      const upload = uploads.get(entry);
+      mutations.push(
+        ...mutationsOf(entry, upload === undefined ? context : { ...context, upload }),
+      );
       const parts = entry.kind === 'chunk' ? [] : entry.parts;
       if (parts === undefined) continue;
       // As `setBlob` does, it removes the parts of a longer inline blob.
