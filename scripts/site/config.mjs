@@ -40,6 +40,8 @@ export default {
     config(markdown) {
       const { rules } = markdown.renderer;
       const { code_inline: render } = rules;
+      // The theme has no style for indented code, which would widen the page.
+      rules.code_block = rules.fence;
       // Otherwise Vue evaluates double braces.
       rules.code_inline = (...args) => render(...args).replace('<code', '<code v-pre');
     },

@@ -92,7 +92,7 @@ test('a link to a missing page, heading or source file fails the build', () => {
   const { status, stderr } = spawnSync(process.execPath, [script, '--checkout', checkout], {
     encoding: 'utf8',
   });
-  expect(stderr.match(/(?<=links to ).*/g)).toEqual(['./a.html#gone', './b.html', './../gone.ts']);
+  expect(stderr.match(/(?<=links to ).*/g)).toEqual(['./a.html#gone', './b.html', '../gone.ts']);
   expect(status).toBe(1);
   expect(existsSync(join(checkout, '.tmp/site'))).toBe(false);
 });
