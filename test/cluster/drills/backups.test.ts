@@ -21,7 +21,6 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   }
   const saved = await readData(node);
   const at = new Date().toISOString();
-  let later = saved;
   const file = join(cluster.group('g1').directory, 'today.kvbackup');
   await runKvorum(['backup', 'save', file, '--endpoint', node.endpoint]);
   await drill('backup.md#replace-a-database', async (run) => {
