@@ -1,5 +1,8 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-import { openKv } from '../../../client/index.ts';
+
+// A warning appears once in a process, and an earlier test file may have caused it.
+vi.resetModules();
+const { openKv } = await import('../../../client/index.ts');
 
 const kv = await openKv(':memory:');
 const strict = await openKv(':memory:', { strict: true });
