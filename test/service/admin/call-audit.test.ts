@@ -131,6 +131,7 @@ test('every method of the Admin and Backup services is audited, but those that o
   expect(unaudited.map(([name]) => name)).toEqual([
     'Status',
     'Members',
+    'FindUnshipped',
     'ListDatabases',
     'ListTokens',
     'ListGroups',
