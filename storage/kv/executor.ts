@@ -223,8 +223,9 @@ export class Executor {
     { header, chunks, bytes }: InlineCommit,
     at: ApplyPosition,
   ): AtomicOutcome {
-    if (!this.catalog.isLive(command.database)) return databaseNotFound;
-    const slot = this.catalog.slots.of(command.database);
+    const { database } = command;
+    if (!this.catalog.isLive(database)) return databaseNotFound;
+    const slot = this.catalog.slots.of(database);
     const prefix = userDataPrefix(slot);
     const stale = command.mutations
       .slice(1)
