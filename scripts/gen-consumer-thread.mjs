@@ -12,6 +12,7 @@ const { outputFiles } = await build({
   format: 'iife',
   target: 'node20',
   minify: true,
+  keepNames: true,
   // An uncaught error prints its line.
   lineLimit: 200,
   write: false,
