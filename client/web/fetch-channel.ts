@@ -4,6 +4,7 @@
  */
 import { kvMethods, multiplexedPaths } from '../../api/methods.ts';
 import type { queueMethods } from '../../api/queue-methods.ts';
+import { abortable } from '../../base/abortable-fetch.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
@@ -138,6 +139,7 @@ export function fetchChannel(
         // The token and the data go to no other URL.
         redirect: 'manual',
         signal: end.signal,
+        ...(!options.fetch && abortable),
         ...cacheOptions(isCached, options.cache),
       });
       hasResponse = true;

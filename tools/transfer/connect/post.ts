@@ -1,4 +1,5 @@
 /** One HTTP request to a KV Connect server. Only silence ends the request, so a slow link gets all the time it needs (M-2). */
+import { abortable } from '../../../base/abortable-fetch.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { startTimeout } from '../../../base/timeouts.ts';
@@ -38,6 +39,7 @@ export async function post(
       body,
       signal: end.signal,
       redirect: 'manual',
+      ...abortable,
     });
     const stream: AsyncIterable<Uint8Array> | null = response.body;
     const chunks: Uint8Array[] = [];
