@@ -36,7 +36,7 @@ export function startCommand(run: RunBackup): Command {
 export function stopCommand(run: RunBackup): Command {
   return new Command('stop')
     .description('ship the last commits, turn continuous backup off, and keep what it has stored')
-    .option('--wait <duration>', 'how long to wait for the last commits (default: 20s)')
+    .option('--wait <duration>', 'how long to wait while shipping makes no progress (default: 20s)')
     .action(async (options: StopOptions, command: Command) => {
       const { stopBackup } = await import('./continuous.ts');
       await run(command, async (context) => await stopBackup(context, options));

@@ -18,7 +18,10 @@ type Missing = { readonly until: BackupPoint | undefined; readonly reason: strin
 
 export type ShippedGroup = GroupNodes & { readonly missing?: Missing };
 
-/** Waits for the commits that were acknowledged before the call. Returns the group with its newest status. */
+/**
+ * Waits for the commits that were acknowledged before the call, until shipping has not advanced for `waitMs`. Returns the
+ * group with its newest status.
+ */
 export async function awaitLastCommits(
   context: BackupContext,
   group: GroupNodes,
@@ -30,17 +33,20 @@ export async function awaitLastCommits(
   const until = typeof last === 'string' ? undefined : last;
   const limitMs = until === undefined ? Math.min(waitMs, usualMs) : waitMs;
   let { backup } = group;
+  let progress = { index: backup?.restorable?.index ?? 0, at: startedAt };
   for (let hasTold = false; ;) {
     signal.throwIfAborted();
     backup = (await readNewest(context, group)) ?? backup;
-    const isShipped = until !== undefined && (backup?.restorable?.index ?? 0) >= until.index;
+    const index = backup?.restorable?.index ?? 0;
+    // Without a last commit, a busy cluster would extend the wait without end.
+    if (until !== undefined && index > progress.index) progress = { index, at: clock.monotonic() };
+    const isShipped = until !== undefined && index >= until.index;
     if (last === undefined || isShipped) return { ...group, backup };
-    const waitedMs = clock.monotonic() - startedAt;
-    if (waitedMs >= limitMs) {
+    if (clock.monotonic() - progress.at >= limitMs) {
       const reason = typeof last === 'string' ? last : explain(backup);
       return { ...group, backup, missing: { until, reason } };
     }
-    if (!hasTold && waitedMs >= usualMs) {
+    if (!hasTold && clock.monotonic() - startedAt >= usualMs) {
       hasTold = true;
       output.note(`waiting for the last commits${ofGroup(group)}; Ctrl-C leaves the backup on`);
     }

@@ -169,7 +169,8 @@ async function stop(flags: string, shipsAtMs: number, client = cluster()) {
       backup: { ...backup, restorable },
     });
   report();
-  clock.after(shipsAtMs, () => report(pointAt(95)));
+  for (const [at, ms] of [shipsAtMs].flat().toReversed().entries())
+    clock.after(ms, () => report(pointAt(95 - at)));
   const startedAt = clock.monotonic();
   let stoppedAtMs;
   const { findUnshipped, stop: turnOff } = client.continuousBackup;
@@ -192,6 +193,11 @@ test('stop waits for a slow store', async () => {
   expect(stoppedAtMs).toBeLessThan(10_000);
   expect(stdout).toMatch(/is off; .* versionstamp 000000000000005f0000/);
   expect(stderr).toMatch(/^waiting for the last commits[^\n]*\n$/);
+});
+
+test('stop waits beyond --wait while the store takes commits', async () => {
+  const { stdout, stoppedAtMs } = await stop('--output json', [15_000, 30_000, 45_000]);
+  expect([JSON.parse(stdout).complete, Math.floor(stoppedAtMs / 1000)]).toEqual([true, 45]);
 });
 
 test.each([
