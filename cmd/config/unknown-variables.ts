@@ -62,7 +62,10 @@ export function findUnknownVariables(
     const candidates = settable.filter(
       (each) => each.length >= distinctLengthMin || each[0] === name[0],
     );
-    const hint = suggest(name, candidates).replace('mean ', `mean ${prefix}`);
+    // Otherwise a command would change the default database without a word.
+    const hint = ['DB', 'DATABASE'].includes(name)
+      ? '; choose a database with --db'
+      : suggest(name, candidates).replace('mean ', `mean ${prefix}`);
     return {
       warning: `${variable} is unknown, and has no effect${hint}`,
       hasLikelyName: hint !== '',

@@ -24,6 +24,12 @@ test.each([
   ]);
 });
 
+test.each(['KVORUM_DB', 'KVORUM_DATABASE'])('%s points to --db', (typed) => {
+  expect(findUnknownVariables({ [typed]: 'shop' })).toEqual([
+    { warning: expect.stringContaining('choose a database with --db'), hasLikelyName: true },
+  ]);
+});
+
 test.each(['KVORUM', 'KVORUM_PEER', 'KVORUM_G2_READ_REPLICAS'])(
   'what Kubernetes adds for the service %s is silent',
   (service) => {
@@ -43,7 +49,7 @@ test.each(['KVORUM', 'KVORUM_PEER', 'KVORUM_G2_READ_REPLICAS'])(
 );
 
 test('every variable of the clients, scripts and charts is silent', () => {
-  // Only the gRPC examples read KVORUM_TOKEN, and whoever sets it for a command expects an effect.
+  // Only the gRPC examples read KVORUM_TOKEN, so a command warns of that variable.
   const places = ['.', ':!test', ':!*.md', ':!examples/grpc'];
   const names = execFileSync('git', ['grep', '-ohE', 'KVORUM_[A-Z][A-Z_]*', '--', ...places], {
     encoding: 'utf8',
