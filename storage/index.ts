@@ -140,7 +140,13 @@ export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { findLoadShortage, measureDatabase } from './kv/load/load-space.ts';
 export { featuresToLoad } from './kv/load/load-version.ts';
-export { countOverdue, countQueued, readForLoad, type LoadPart } from './kv/load/load-source.ts';
+export {
+  countOverdue,
+  countQueued,
+  readForLoad,
+  type LoadOptions,
+  type LoadPart,
+} from './kv/load/load-source.ts';
 export type { EngineDirectory } from './engine/engine-directory.ts';
 export { recordKinds } from './kv/records/kinds.ts';
 export { keysPerRange } from './kv/ranges/reclaim.ts';

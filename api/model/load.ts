@@ -1,7 +1,7 @@
 /**
  * Loading a database in steps, so that it appears whole or not at all. Needs cluster version 2.
  *
- *     begin --> staged --- records, blob chunks ---> staged --- publish ---> live
+ *     begin --> staged --- records, blobs ---------> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
  */
 import type * as wire from '../../protos/gen/storage.ts';
@@ -40,7 +40,11 @@ export type LoadAction =
       /** Unix ms; 0 for none. */
       readonly expiresAt: number;
     }
+  /** Gives whole blobs to the entries that have their headers. Needs `featureVersions.wholeBlobs`. */
+  | { readonly kind: 'blobs'; readonly blobs: readonly LoadedBlob[] }
   | { readonly kind: 'publish' };
+
+export type LoadedBlob = { readonly key: Uint8Array; readonly chunks: readonly Uint8Array[] };
 
 /** The result is a `CatalogResult`. A step that was applied before succeeds again, and does nothing. */
 export type LoadCommand = {
@@ -68,6 +72,10 @@ export function encodeLoadAction(action: LoadAction): WireAction {
       const { key, number, data, expiresAt } = action;
       return { blobChunk: { key, number, data, expiresAtMs: expiresAt } };
     }
+    case 'blobs':
+      return {
+        blobs: { blobs: action.blobs.map(({ key, chunks }) => ({ key, chunks: [...chunks] })) },
+      };
     case 'publish':
       return { publish: {} };
   }

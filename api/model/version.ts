@@ -121,7 +121,7 @@ export const featureVersions = {
   largeKeySets: 6,
   /** Cancelling or purging a message frees its deduplication key. */
   freedKeys: 6,
-  /** The commit of an inline blob stores an uploaded blob, whose chunks go with its key. */
+  /** The commit of an inline blob stores an uploaded blob, whose chunks go with its key. A load step may have many blobs. */
   wholeBlobs: 6,
 } as const;
 

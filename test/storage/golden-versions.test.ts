@@ -16,7 +16,7 @@ import { storeOf } from '../support/storage/every-record.ts';
 
 const bytesOf = (text) => Buffer.from(text, 'base64');
 
-test.each(['4', '5', '5-results', '5-release', '6'])(
+test.each(['4', '5', '5-results', '5-release', '6', '6-blobs'])(
   'a log of cluster version %s gives the same results and records, and repeats get the stored results',
   async (version) => {
     const path = join(import.meta.dirname, `golden/cluster-version-${version}.json`);

@@ -69,7 +69,7 @@ export async function intoDatabase(
   const state = { ...built, versionstamp: versionstampOf(built, database) };
   if (plan.clusterVersion < machine.clusterVersion)
     await requireLoadable(
-      readForLoad(machine, database, source.floor, false, withQueues),
+      readForLoad(machine, database, { ...source, withResults: false }),
       plan,
       context.signal,
     );

@@ -252,6 +252,10 @@ export class CatalogService {
         if (begin || publish) throw tooManyDatabases();
         if (command.action.kind === 'records')
           throw new InvalidRequestError('Indexes must be loaded in step 1, and must not conflict.');
+        if (command.action.kind === 'blobs')
+          throw new InvalidRequestError(
+            'A blob must be loaded once, after the entry with its header.',
+          );
         throw new InvalidRequestError('The chunks of a blob must be loaded in order.');
       },
     };

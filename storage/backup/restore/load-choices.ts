@@ -53,6 +53,7 @@ export function chooseSource(
     withResults:
       plan.clusterVersion >= featureVersions.resultSpaces &&
       hasAllResults(machine, header.database !== undefined),
+    batchesBlobs: plan.clusterVersion >= featureVersions.wholeBlobs,
   };
 }
 

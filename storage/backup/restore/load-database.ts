@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { pause } from '../../../base/clock.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { codeOf, KvorumError } from '../../../base/errors.ts';
-import { readForLoad, type KvStateMachine, type LoadPart } from '../../index.ts';
+import { readForLoad, type KvStateMachine, type LoadOptions, type LoadPart } from '../../index.ts';
 import type { LoadCommand } from '../../../api/model/index.ts';
 
 /** How long a step is retried. The cluster drops a short load after twice this. */
@@ -18,13 +18,9 @@ export type LoadMark = { readonly step: number; readonly crc: number };
 /** The interrupted load cannot continue. */
 export class LoadLostError extends Error {}
 
-export type LoadSource = {
+export type LoadSource = LoadOptions & {
   readonly machine: KvStateMachine;
   readonly database: number;
-  readonly floor?: number | undefined;
-  readonly withResults?: boolean;
-  /** Default: true. */
-  readonly withQueues?: boolean;
 };
 
 export type LoadDeps = {
@@ -52,8 +48,7 @@ export async function loadDatabase(
 ): Promise<number> {
   const { id, name } = target;
   const { journal } = deps;
-  const { machine, database, floor, withResults, withQueues } = source;
-  const parts = readForLoad(machine, database, floor, withResults, withQueues);
+  const parts = readForLoad(source.machine, source.database, source);
   let [step, crc, entries] = [0, 0, 0];
   let awaited = journal?.mark;
   let isPublishing = false;
@@ -101,11 +96,13 @@ export async function loadDatabase(
 
 /** Everything but the content. */
 function fieldsOf({ action }: LoadPart): string {
-  return JSON.stringify({ ...action, chunk: undefined, data: undefined });
+  return JSON.stringify({ ...action, chunk: undefined, data: undefined, blobs: undefined });
 }
 
 function contentOf({ action }: LoadPart): Uint8Array {
   if (action.kind === 'records') return action.chunk;
+  if (action.kind === 'blobs')
+    return Buffer.concat(action.blobs.flatMap(({ key, chunks }) => [key, ...chunks]));
   return action.kind === 'blobChunk' ? action.data : new Uint8Array();
 }
 

@@ -1,6 +1,12 @@
 /** Checks a load step before it enters the log. Apply and every later read trust what it stores. */
 import { isCount } from '../../../base/brand.ts';
-import { indexesMax, uploadedBlob, type LoadAction } from '../../../api/model/index.ts';
+import { compareBytes } from '../../../base/byte-arrays.ts';
+import {
+  indexesMax,
+  uploadedBlob,
+  type LoadAction,
+  type LoadedBlob,
+} from '../../../api/model/index.ts';
 import { firstSlot, queuesPrefix, userDataPrefix, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
@@ -35,6 +41,7 @@ export function findLoadProblem(action: LoadAction): string | undefined {
     const fits = number < uploadedBlob.chunksMax && data.length <= uploadedBlob.chunkBytesMax;
     return fits ? undefined : 'a blob or its chunk is too large';
   }
+  if (action.kind === 'blobs') return findBlobsProblem(action.blobs);
   if (action.kind !== 'records') return undefined;
   if (action.chunk.length > chunkBytesMax) return `a step has at most ${chunkBytesMax} bytes`;
   const decoded = decodeChunk(action.chunk);
@@ -51,6 +58,27 @@ export function findLoadProblem(action: LoadAction): string | undefined {
   return position === -1
     ? undefined
     : `record ${position} is no valid entry, index or queue record`;
+}
+
+function findBlobsProblem(blobs: readonly LoadedBlob[]): string | undefined {
+  let [records, bytes] = [0, 0];
+  let previous: Uint8Array = new Uint8Array();
+  for (const { key, chunks } of blobs) {
+    if (!isKey(key) || compareBytes(previous, key) >= 0)
+      return 'the keys of the blobs must be valid, and ascend';
+    if (chunks.some(({ length }) => length === 0 || length > uploadedBlob.chunkBytesMax))
+      return 'a chunk of a blob is empty or too large';
+    previous = key;
+    records += 1 + chunks.length;
+    bytes += key.length + bytesOfChunks(chunks);
+  }
+  return records > loadRecordsMax || bytes > chunkBytesMax
+    ? `a step has at most ${loadRecordsMax} blobs and chunks in ${chunkBytesMax} bytes`
+    : undefined;
+}
+
+export function bytesOfChunks(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0);
 }
 
 function isRecord(key: KeyText, record: RecordText): boolean {

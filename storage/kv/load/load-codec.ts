@@ -19,9 +19,10 @@ export function decodeLoad(message: wire.LoadDatabase): LoadCommand {
 export function decodeLoadAction(
   message: Pick<wire.LoadDatabase, LoadAction['kind']>,
 ): LoadAction | undefined {
-  const { begin, records, blobChunk, publish } = message;
+  const { begin, records, blobChunk, blobs, publish } = message;
   if (begin) return { kind: 'begin', name: begin.name };
   if (records) return { kind: 'records', chunk: records.chunk };
+  if (blobs) return { kind: 'blobs', blobs: blobs.blobs };
   if (!blobChunk) return publish ? { kind: 'publish' } : undefined;
   const { expiresAtMs, ...same } = blobChunk;
   return { kind: 'blobChunk', ...same, expiresAt: expiresAtMs };

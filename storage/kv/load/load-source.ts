@@ -4,7 +4,7 @@ import { invariant } from '../../../base/invariant.ts';
 import { ownerKey } from '../blobs/blob-record.ts';
 import type { DatabaseAddress } from '../catalog/slots.ts';
 import { decodeExpiryKey, expiryKey, isOfIdempotencyRecord } from '../expiry/expiry-key.ts';
-import type { LoadAction } from '../../../api/model/index.ts';
+import type { LoadAction, LoadedBlob } from '../../../api/model/index.ts';
 import type { StoredIndex } from '../indexes/index-record.ts';
 import {
   asBuffer,
@@ -35,6 +35,8 @@ import { valueBytesOf } from '../model/record.ts';
 
 /** A page exceeds this by less than its last record. */
 const pageLimit = { countMax: loadRecordsMax, bytesMax: 256 * 1024 };
+/** Holds the largest inline blob, whose chunks are smaller than those of an upload. */
+const blobBatchBytesMax = 768 * 1024;
 
 /** An action, and the number of entries that it adds. `entryBytes` is the size of their keys and values. */
 export type LoadPart = {
@@ -50,6 +52,16 @@ type Source = DatabaseAddress & {
   readonly floor: number | undefined;
   readonly withResults: boolean;
   readonly withQueues: boolean;
+  readonly batchesBlobs: boolean;
+};
+
+export type LoadOptions = {
+  readonly floor?: number | undefined;
+  readonly withResults?: boolean;
+  /** Default: true. */
+  readonly withQueues?: boolean;
+  /** The target has `featureVersions.wholeBlobs`. Otherwise each chunk takes a step. */
+  readonly batchesBlobs?: boolean;
 };
 
 /** A load sends the kinds of these two tables in the order in which they stand here. */
@@ -74,9 +86,7 @@ const laterSteps: ByKind<
 export async function* readForLoad(
   machine: KvStateMachine,
   database: DatabaseNumber,
-  floor?: number,
-  withResults = false,
-  withQueues = true,
+  { floor, withResults = false, withQueues = true, batchesBlobs = false }: LoadOptions = {},
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
@@ -87,6 +97,7 @@ export async function* readForLoad(
       floor,
       withResults,
       withQueues,
+      batchesBlobs,
       indexes: machine.indexes.of(address.slot),
       ...address,
     };
@@ -203,21 +214,46 @@ async function* readResults({
   }
 }
 
-async function* readBlobs({ machine, view, database, slot }: Source): AsyncGenerator<LoadAction> {
+async function* readBlobs(source: Source): AsyncGenerator<LoadAction> {
+  const { machine, view, database, slot, batchesBlobs } = source;
   const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slotAfter(slot)))];
+  let batch = { blobs: new Array<LoadedBlob>(), records: 0, bytes: 0 };
   for await (const page of pagesOf(view.scanStored({ start, end }), pageLimit)) {
     for (const owner of page) {
       const key = bytesOfText(owner.key.slice(start.length));
       const found = machine.findBlob(database, key);
       if (found === undefined) continue;
-      const { expiresAt = 0 } = found.entry;
-      if (found.chunkCount === 0)
-        yield { kind: 'blobChunk', key, number: 0, data: new Uint8Array(), expiresAt };
-      for (let number = 0; number < found.chunkCount; number += 1) {
-        const data = machine.readBlobChunk(database, found.blob, number);
-        invariant(data !== undefined, 'an owned blob has all its chunks');
-        yield { kind: 'blobChunk', key, number, data, expiresAt };
+      const [records, bytes] = [1 + found.chunkCount, key.length + found.bytes];
+      if (!batchesBlobs || !fitsBatch(records, bytes)) {
+        const { expiresAt = 0 } = found.entry;
+        let number = 0;
+        for (const data of found.chunkCount === 0 ? [new Uint8Array()] : chunksOf(found, source))
+          yield { kind: 'blobChunk', key, number: number++, data, expiresAt };
+        continue;
       }
+      if (!fitsBatch(batch.records + records, batch.bytes + bytes)) {
+        yield { kind: 'blobs', blobs: batch.blobs };
+        batch = { blobs: [], records: 0, bytes: 0 };
+      }
+      batch.blobs.push({ key, chunks: [...chunksOf(found, source)] });
+      batch.records += records;
+      batch.bytes += bytes;
     }
+  }
+  if (batch.blobs.length > 0) yield { kind: 'blobs', blobs: batch.blobs };
+}
+
+function fitsBatch(records: number, bytes: number): boolean {
+  return records <= pageLimit.countMax && bytes <= blobBatchBytesMax;
+}
+
+function* chunksOf(
+  { blob, chunkCount }: { readonly blob: number; readonly chunkCount: number },
+  { machine, database }: Source,
+): Generator<Uint8Array> {
+  for (let number = 0; number < chunkCount; number += 1) {
+    const data = machine.readBlobChunk(database, blob, number);
+    invariant(data !== undefined, 'an owned blob has all its chunks');
+    yield data;
   }
 }

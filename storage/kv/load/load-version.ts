@@ -31,6 +31,7 @@ const loaded: ByKind<'load', 'first' | 'records', FindFeatures> = {
 
 /** `action` must have passed `findLoadProblem`. */
 export function featuresToLoad(action: LoadAction): Features {
+  if (action.kind === 'blobs') return ['wholeBlobs'];
   if (action.kind !== 'records') return [];
   const decoded = decodeChunk(action.chunk);
   if (typeof decoded === 'string' || decoded.kind !== 'records') return [];

@@ -9,23 +9,20 @@ import { unknown } from '../codec-fields.ts';
 import type { Effects, Writes } from '../effects.ts';
 import { joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import { isBlobIdTaken } from '../blobs/blob-record.ts';
-import { takeId } from '../groups/group-ids.ts';
 import { isComplete, publishLoad } from '../groups/placed-load.ts';
-import { encodeBlobHeader } from '../model/blob.ts';
 import type { CatalogOutcome } from '../model/catalog-command.ts';
 import { formatVersionstamp, versionstampWithin } from '../../../api/model/index.ts';
-import type { LoadAction, LoadCommand } from '../../../api/model/index.ts';
+import type { LoadCommand } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
-import { textOfBytes, userDataPrefix, textOfWord } from '../model/keyspace.ts';
+import { textOfWord } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { encodeRecord } from '../model/record.ts';
 import { timerOf } from '../queue/queue-timers.ts';
 import { kindOf, type ByKind } from '../records/kinds.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeChunk, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
+import { loadBlobChunk, loadBlobs } from './load-blobs.ts';
 import { loadFloor } from './load-floor.ts';
-import { indexBlobHeader, isDefinition, loadDefinitions } from './load-indexes.ts';
+import { isDefinition, loadDefinitions } from './load-indexes.ts';
 import { loadResults } from './load-results.ts';
 
 /** No entry has this many commits, so no commit of any cluster has a versionstamp that ends like this. */
@@ -86,10 +83,14 @@ export function executeLoad(command: LoadCommand, at: ApplyPosition, state: Exec
     }
     return end('done', joinWrites(writes, catalog.countStep(database, at)));
   }
-  const writes =
-    action.kind === 'records'
-      ? loadRecords(records, database, at, state)
-      : loadBlobChunk(action, database, at, state);
+  const target = {
+    slot: firstSlotOf(database.number),
+    versionstamp: versionstampOf(database, state),
+  };
+  let writes;
+  if (action.kind === 'records') writes = loadRecords(records, database, at, state);
+  else if (action.kind === 'blobs') writes = loadBlobs(action.blobs, target.slot, at, state);
+  else writes = loadBlobChunk(action, target, at, state);
   if (writes === undefined) return end('limit');
   return end('done', joinWrites(writes, catalog.countStep(database, at)));
 }
@@ -141,30 +142,5 @@ function loadRecords(
   return joinWrites(
     joinWrites(tracked, pointers),
     loadResults(results, { database: database.number, now }, state),
-  );
-}
-
-/** Returns undefined if the chunk is not the blob's next. */
-function loadBlobChunk(
-  action: Extract<LoadAction, { readonly kind: 'blobChunk' }>,
-  database: StagedDatabase,
-  at: ApplyPosition,
-  state: Executor,
-): Writes | undefined {
-  const { expiries, blobs } = state;
-  const expiresAt = action.expiresAt === 0 ? undefined : action.expiresAt;
-  // No reader will see this blob, and its earlier chunks may have been removed.
-  if (expiresAt !== undefined && expiresAt <= at.now) return noWrites;
-  const slot = firstSlotOf(database.number);
-  const key = userDataPrefix(slot) + textOfBytes(action.key);
-  const taken = takeId(state, at.index, (id) => isBlobIdTaken(slot, id, state.findHead));
-  const appended = blobs.append({ ...action, key, slot }, taken.id);
-  if (appended === undefined) return undefined;
-  const value = { bytes: encodeBlobHeader(appended.bytes), encoding: 'v8' } as const;
-  const header = new Map([[key, encodeRecord(value, versionstampOf(database, state), expiresAt)]]);
-  const pointers = indexBlobHeader(slot, header, at.now, state);
-  return joinWrites(
-    joinWrites(expiries.track(header), appended.writes),
-    joinWrites(taken.writes, pointers),
   );
 }

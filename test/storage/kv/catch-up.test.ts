@@ -40,7 +40,7 @@ const arrivals = {
     const [source, floor] = [await DrivenMachine.open(), group.now * 1024];
     source.commit(setOf(['a'], bytesValue(1)));
     const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
-    for await (const { action } of readForLoad(source.machine, 0, floor)) actions.push(action);
+    for await (const { action } of readForLoad(source.machine, 0, { floor })) actions.push(action);
     actions.push({ kind: 'publish' });
     for (const [step, action] of actions.entries())
       group.apply({ kind: 'loadDatabase', id: uuidOf(1), step, action });

@@ -194,6 +194,13 @@ export const groupMutants: readonly SimMutant[] = [
     foundAs: 'Z-19',
   },
   {
+    rule: 'Z-19: the blobs of one load step share an id',
+    file: 'storage/kv/load/load-blobs',
+    find: `writes.get(key) ?? state.findHead(key)`,
+    replace: `state.findHead(key)`,
+    ...inRecoveries,
+  },
+  {
     rule: 'N-10: a database that is restored into another log gets no floor',
     file: 'storage/backup/restore/floor',
     find: `|| staysInLog(state, database, into)`,

@@ -39,6 +39,8 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} has a predecessor before cluster version 6`);
     if (command.kind === 'settleMessages' && command.cancels === true && this.version < 6)
       this.#findings.report('N-6', `entry ${index} frees keys before cluster version 6`);
+    if (command.kind === 'loadDatabase' && command.action.kind === 'blobs' && this.version < 6)
+      this.#findings.report('N-6', `entry ${index} loads many blobs before cluster version 6`);
     if (command.kind === 'setImportRecord' && this.version < 6)
       this.#findings.report('N-6', `entry ${index} has an import record before cluster version 6`);
     if (command.kind === 'setSchedule' && command.orderingKey !== undefined && this.version < 6)

@@ -262,7 +262,8 @@ test('an altered record that passes the checks can be applied, read and cleaned 
 test('after a load with a floor, entries and commits have versionstamps above it', async () => {
   const [source, target] = [await openSource(), await DrivenMachine.open()];
   const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
-  for await (const { action } of readForLoad(source.machine, 0, 2 ** 40)) actions.push(action);
+  for await (const { action } of readForLoad(source.machine, 0, { floor: 2 ** 40 }))
+    actions.push(action);
   for (const [step, action] of actions.entries()) expect(send(target, step, action)).toBe('done');
   const [, floor = expect.unreachable()] = actions;
   expect(clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action: floor })).toBe(3);

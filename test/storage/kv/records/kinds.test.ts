@@ -210,7 +210,10 @@ async function checkLoad(): Promise<void> {
   target.apply({ kind: 'createDatabase', id: idOf(7), name: 'other' });
   const before = await scan(target);
   const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
-  for await (const { action } of readForLoad(owner.machine, database, 5000, true))
+  for await (const { action } of readForLoad(owner.machine, database, {
+    floor: 5000,
+    withResults: true,
+  }))
     actions.push(action);
   actions.push({ kind: 'publish' });
   for (const [step, action] of actions.entries()) {

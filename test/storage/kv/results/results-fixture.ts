@@ -49,7 +49,7 @@ export async function load(
   withResults = true,
 ): Promise<void> {
   const actions: LoadAction[] = [{ kind: 'begin', name: `copy${id}` }];
-  for await (const { action } of readForLoad(backup.machine, 0, undefined, withResults))
+  for await (const { action } of readForLoad(backup.machine, 0, { withResults }))
     actions.push(action);
   actions.push({ kind: 'publish' });
   for (const [step, action] of actions.entries()) {

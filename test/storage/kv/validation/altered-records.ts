@@ -69,7 +69,7 @@ async function prepare(carrier, { first, owner }, store) {
     versionOfChange(decoded(given)) <= owner.machine.clusterVersion;
   if (carrier === 'load') {
     const steps = [];
-    for await (const { action } of readForLoad(owner.machine, database, 5000))
+    for await (const { action } of readForLoad(owner.machine, database, { floor: 5000 }))
       if (action.kind === 'records') steps.push(decodeChunk(action.chunk).records);
     const commandsWith = ([key, record = '']) => {
       const position = kindOf(key)?.load === 'first' ? 0 : steps.length - 1;
