@@ -98,6 +98,10 @@ function deferRareParts(bundler) {
     // Without the flag, every module that is imported but unused would join the first download.
     return { path: isDeferred ? join(lazy, 'stand-ins.ts') : target, sideEffects: false };
   });
+  // Only browsers load this build, and they need no workaround for Node.js.
+  bundler.onLoad({ filter: /base.abortable-fetch\.ts$/ }, () => ({
+    contents: 'export const abortable = {};',
+  }));
 }
 
 /** The generated codecs are a fifth of the sources, and tell a reader nothing. */
