@@ -70,8 +70,10 @@ export class AtomicOperation {
   /** Adds mutations given as objects. */
   mutate(...mutations: KvMutation[]): this {
     for (const mutation of mutations) {
+      // Deno's own errors come first.
+      const planned = planMutation(this.#codec, mutation);
       if (mutation.type === 'set') checkExpiryName('atomic.mutate', mutation, this.#scope);
-      this.#mutations.push(planMutation(this.#codec, mutation));
+      this.#mutations.push(planned);
     }
     return this;
   }
