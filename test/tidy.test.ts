@@ -3,28 +3,13 @@
  * show that it can fail.
  */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readTree } from './support/read-tree.ts';
 import * as rules from './support/tidy-rules.ts';
 import type { Tree } from './support/tidy-rules.ts';
 
 const root = join(import.meta.dirname, '..');
-const ignored = new Set(['node_modules', 'dist', '.git', '.tmp', 'kvorum-data', 'coverage']);
-
-function readTree(): Tree {
-  const files = readdirSync(root, { recursive: false, withFileTypes: true })
-    .filter(({ name }) => !ignored.has(name))
-    .flatMap((top) =>
-      top.isDirectory()
-        ? readdirSync(join(root, top.name), { recursive: true, withFileTypes: true })
-            .filter((file) => file.isFile())
-            .map((file) => join(file.parentPath, file.name).slice(root.length + 1))
-        : [top.name],
-    );
-  return new Map(files.map((path) => [path, readFileSync(join(root, path), 'utf8')]));
-}
-
 const tree = readTree();
 
 function sample(files: Readonly<Record<string, string>>): Tree {

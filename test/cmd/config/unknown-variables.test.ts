@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { findUnknownVariables } from '../../../cmd/config/unknown-variables.ts';
+import { readTree } from '../../support/read-tree.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 import { runCommand } from '../run-command.ts';
@@ -50,10 +50,9 @@ test.each(['KVORUM', 'KVORUM_PEER', 'KVORUM_G2_READ_REPLICAS'])(
 
 test('every variable of the clients, scripts and charts is silent', () => {
   // Only the gRPC examples read KVORUM_TOKEN, so a command warns of that variable.
-  const places = ['.', ':!test', ':!*.md', ':!examples/grpc'];
-  const names = execFileSync('git', ['grep', '-ohE', 'KVORUM_[A-Z][A-Z_]*', '--', ...places], {
-    encoding: 'utf8',
-  }).split('\n');
+  const names = [...readTree()]
+    .filter(([path]) => !/^test\b|^examples.grpc\b|\.md$/.test(path))
+    .flatMap(([, text]) => text.match(/KVORUM_[A-Z][A-Z_]*/g) ?? []);
   expect(names).toContain('KVORUM_CRON_ONCE');
   expect(warningsOf(Object.fromEntries(names.map((name) => [name, '1'])))).toEqual([]);
 });
