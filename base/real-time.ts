@@ -23,7 +23,10 @@ type BuiltIns = {
   net: { Socket: new () => { setTimeout(ms: number, callback: () => void): unknown } };
   perf_hooks: { performance: { now(): number } };
   timers: Timers;
-  vm: { runInNewContext(source: 'Date.now'): () => number };
+  vm: {
+    runInNewContext(source: 'Date.now'): () => number;
+    runInThisContext(source: 'globalThis'): object;
+  };
 };
 
 const runtime: {
