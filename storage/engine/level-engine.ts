@@ -467,8 +467,8 @@ async function openLevel(options: LevelEngineOptions): Promise<Opened> {
     throw openFailure(error, options.path);
   }
   // `getSync` reuses a key buffer, and silently truncates a key whose two-byte character straddles the buffer's end.
-  // This lookup grows the buffer to fit every key.
-  level.getSync('k'.repeat(2 * keyCharactersMax));
+  // This lookup grows the buffer to fit every key. Its key sorts after all others, so it reads no table, which might be damaged.
+  level.getSync(`\uffff${'k'.repeat(2 * keyCharactersMax)}`);
   try {
     return { level, tables: await TableSet.open(options.path) };
   } catch (error) {

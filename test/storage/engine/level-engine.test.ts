@@ -1,11 +1,11 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import type { EngineWrite } from '../../../storage/engine/engine.ts';
 import { LevelEngine } from '../../../storage/engine/level-engine.ts';
-import { LockedError } from '../../../storage/errors.ts';
+import { CorruptionError, LockedError } from '../../../storage/errors.ts';
 import { describeEngine } from '../../conformance/engine-suite.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 
@@ -35,6 +35,22 @@ test('a state with an invalid CURRENT file is rejected', async () => {
   await (await directory.open()).close();
   writeFileSync(join(directory.path, 'CURRENT'), 'MANIFEST-999999\n');
   await expect(directory.open()).rejects.toThrow('the state in');
+  directory.dispose();
+});
+
+test('a damaged table fails its reads with CorruptionError, and does not prevent opening', async () => {
+  const directory = makeDirectory();
+  const writer = await directory.open();
+  await writer.write(['\0', '\u00ff\u00ff'].map((key) => ({ kind: 'put', key, value: '1' })));
+  await writer.endTable();
+  await writer.close();
+  for (const name of readdirSync(directory.path).filter((file) => file.endsWith('.ldb'))) {
+    const path = join(directory.path, name);
+    writeFileSync(path, readFileSync(path).fill(0));
+  }
+  const engine = await directory.open();
+  expect(() => engine.get('k')).toThrow(CorruptionError);
+  await engine.close();
   directory.dispose();
 });
 
