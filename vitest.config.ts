@@ -37,12 +37,8 @@ const image = 'test/image/*.test.ts';
 const platforms = 'test/platforms/*.test.ts';
 const hosts = 'test/hosts/*.test.ts';
 
-/** Most code of a test runs too briefly to repay the optimizing compiler of Node.js 20, and most objects die young. */
-const execArgv = [
-  ...(process.version.startsWith('v20.') ? ['--ticks-before-optimization=40'] : []),
-  '--min-semi-space-size=32',
-  '--max-semi-space-size=32',
-];
+/** Most objects of a test die young. */
+const execArgv = ['--min-semi-space-size=32', '--max-semi-space-size=32'];
 
 /** Timeouts only end a test that hangs, so they are far longer than a busy machine needs. */
 const inProcess = {

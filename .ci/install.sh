@@ -28,10 +28,16 @@ use_conda() {
   PATH="$prefix/bin:$PATH"
 }
 
-# Takes a version such as 22 or 22.1.0.
+# Takes a version such as 26 or 26.1.0.
 use_node() {
   [[ $(node --version 2> /dev/null). == "v$1".* ]] || use_conda "nodejs=$1" || return
   echo "Node.js $(node --version)"
+}
+
+# Puts this version of Node.js last on PATH, where tests look for it.
+append_node() {
+  local before=$PATH
+  use_conda "nodejs=$1" && PATH=$before:${PATH%%:*}
 }
 
 install_tools() {

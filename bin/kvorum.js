@@ -7,21 +7,14 @@ const { existsSync } = require('node:fs');
 const { enableCompileCache } = require('node:module');
 const path = require('node:path');
 
-// V8's memory reducer discards a node's optimized code (cmd/serve/v8-tuning.ts). Node.js 20 can only postpone it, by
-// 24 days, and only before the heap has grown.
-if (process.argv[2] === 'start' && process.versions.v8.startsWith('11.3.')) {
-  const { setFlagsFromString } = require('node:v8');
-  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${2 ** 31 - 1}`);
-}
-
-// From Node.js 22.8. Its default is the temporary directory, where another user could plant code.
+// The compile cache's default is the temporary directory, where another user could plant code.
 // oxlint-disable-next-line node/no-process-env -- it must be known before the program loads.
 const { XDG_CACHE_HOME = '', HOME = '' } = process.env;
 // It must exist: Node.js tries forever to create directories under a home such as /proc.
 const caches = [XDG_CACHE_HOME, path.join(HOME, '.cache')].find(
   (folder) => path.isAbsolute(folder) && existsSync(folder),
 );
-if (caches !== undefined) enableCompileCache?.(path.join(caches, 'kvorum'));
+if (caches !== undefined) enableCompileCache(path.join(caches, 'kvorum'));
 
 const program = path.join(__dirname, '../dist/bundle/kvorum.js');
 if (existsSync(program)) require(program);

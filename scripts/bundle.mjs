@@ -76,7 +76,7 @@ const { metafile } = await build({
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   // The `main` of jsonc-parser hides its imports from a bundler.
   mainFields: ['module', 'main'],
   // Paths, and so the names of the chunks, must not depend on where node_modules is stored.

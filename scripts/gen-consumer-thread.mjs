@@ -10,7 +10,7 @@ const { outputFiles } = await build({
   bundle: true,
   platform: 'node',
   format: 'iife',
-  target: 'node20',
+  target: 'node26',
   minify: true,
   keepNames: true,
   // An uncaught error prints its line.

@@ -267,7 +267,7 @@ async function work(slice: Slice): Promise<number> {
     await turn();
   }
   process.off('disconnect', leave);
-  process.disconnect();
+  process.disconnect?.();
   return 0;
 }
 

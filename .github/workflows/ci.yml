@@ -36,7 +36,7 @@ jobs:
         job: ${{ fromJSON(needs.list.outputs.jobs) }}
     container:
       # The tests use Debian's packages, mount file systems and make network namespaces.
-      image: node:20-bookworm
+      image: node:26-bookworm
       # An overlay cannot be mounted on the container's own overlay, so /tmp is a volume.
       options: --privileged --init --volume /tmp
     steps:
@@ -53,21 +53,20 @@ jobs:
 
   # Development on the two other systems: docs/reference/platforms.md. Much of the test suite needs Linux.
   develop:
-    name: ${{ matrix.os }}, Node.js ${{ matrix.node }}
+    name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        node: [20, 26]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       # This builds Kvorum.
       - run: npm ci
       - run: npx vitest run --project processes test/cluster/development.test.ts

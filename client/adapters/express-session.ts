@@ -185,6 +185,7 @@ function expiryOf(lifeMs: number): { expireIn: number } {
 
 /** Returns NaN for a cookie that lasts until the browser closes, whose `expires` is null or false. */
 function expiresOf({ cookie }: Partial<SessionData>): number {
+  // oxlint-disable-next-line typescript/no-deprecated -- only setting `expires` is discouraged
   return cookie?.expires ? new Date(cookie.expires).getTime() : NaN;
 }
 

@@ -39,7 +39,7 @@ export class ConsumerThread {
     worker.on('message', ([id, report]: Addressed<Report>) =>
       this.#consumers.get(id)?.take(report),
     );
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       ConsumerThread.#started = undefined;
       for (const { fail } of this.#consumers.values()) fail(error);
     });

@@ -27,6 +27,7 @@ export function pick<T>(
 
 /** An expiry in another form goes on too, so that the client reports it. */
 export function setOptionsOf(options: SetOptions | undefined): SetOptions | undefined {
+  // oxlint-disable-next-line typescript/no-unsafe-never -- JavaScript can pass a number
   if (typeof options === 'number') return options;
   const name = findExpiryName(options);
   return name === undefined ? pick(options, ['expireIn']) : { [name]: true };

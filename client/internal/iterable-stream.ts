@@ -1,9 +1,13 @@
 import type { KvStream } from '../types.ts';
 
+type Source<Chunk> = {
+  start?(controller: ReadableStreamDefaultController<Chunk>): unknown;
+  pull?(controller: ReadableStreamDefaultController<Chunk>): void | Promise<void>;
+  cancel?(reason?: unknown): void | Promise<void>;
+};
+
 /** Safari's streams have no async iterator, so this adds one where it is missing. */
-export function iterableStream<Chunk>(
-  source: ConstructorParameters<typeof ReadableStream<Chunk>>[0],
-): KvStream<Chunk> {
+export function iterableStream<Chunk>(source: Source<Chunk>): KvStream<Chunk> {
   // The sources read ahead by themselves, so the stream pulls only on demand.
   const stream = new ReadableStream<Chunk>(source, { highWaterMark: 0 });
   if (!Reflect.has(stream, Symbol.asyncIterator))

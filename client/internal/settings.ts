@@ -100,7 +100,7 @@ export function mergeOptions(args: readonly unknown[], shape: Shape): object {
 
 /** Throws `TypeError` if going on could open another database, or send a secret in clear text or to another server. */
 export function readSettings([target, ...more]: readonly unknown[], client: Client): Settings {
-  const { shape, resolve = (endpoint) => endpoint } = client;
+  const { shape, resolve = (endpoint: string) => endpoint } = client;
   const args = [isOptions(target, shape) ? target : { endpoints: target }, ...more];
   const { accessToken, ...merged }: Given = mergeOptions(args, shape);
   const ownToken = tokenOf(merged.token, accessToken);

@@ -31,8 +31,9 @@ export class KvorumClient extends CoreClient {
 
   constructor(options: KvorumClientOptions, deps: KvorumClientDeps) {
     const { clock, tokens, pin = new ClusterPin(options.endpoints) } = deps;
-    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin, tokens }) } =
-      deps;
+    const {
+      openChannel = (endpoint: string) => new Channel(endpoint, options, { clock, pin, tokens }),
+    } = deps;
     super(options, { clock, openChannel, tokens, connection: deps.connection, seen: deps.seen });
     this.#routeDeps = { clock, openChannel, endpoints: this.router.channels };
     // A client of URLs returns to them after an outage, and so does not follow a leader that it met meanwhile.

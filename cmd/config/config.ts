@@ -360,12 +360,8 @@ function readClientThreads(reader: SettingReader, grpcServer: GrpcServerKind | u
   const count = readNumber(reader, 'client-threads');
   if (!(count > 0)) return count;
   // Elsewhere, several sockets cannot share the connections of a port.
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (process.platform !== 'linux' || major < 22 || (major === 22 && minor < 12)) {
-    reader.report(
-      `client-threads: needs Linux and Node.js 22.12 or later, not ${process.platform} and ${process.version}`,
-    );
-  }
+  if (process.platform !== 'linux')
+    reader.report(`client-threads: needs Linux, not ${process.platform}`);
   if (grpcServer === 'library')
     reader.report('client-threads: cannot be used with grpc-server library');
   return count;

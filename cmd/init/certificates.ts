@@ -77,5 +77,5 @@ async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
 
 function toPem(cert: x509.X509Certificate, keys: webcrypto.CryptoKeyPair): KeyPair {
   const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' });
-  return { cert: `${cert.toString('pem')}\n`, key: key.toString() };
+  return { cert: `${cert.toString('pem')}\n`, key };
 }

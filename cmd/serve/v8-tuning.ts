@@ -3,13 +3,6 @@ import { setFlagsFromString } from 'node:v8';
 import type { Clock } from '../../base/clock.ts';
 
 /**
- * Bytes of bytecode that a function executes between V8's tier-up checks; V8 11 defaults to 67 584. Most code runs once
- * per replication round, so with the default it stays unoptimized for many seconds under load: after each start, and
- * again when a follower becomes leader.
- */
-const interruptBudget = 12_000;
-
-/**
  * How much the heap may grow between full collections; V8 picks 10 to 300 percent. A node retains few objects, so V8
  * picks a low limit, but counts transient buffers against it. Under load that causes a useless full collection every
  * second.
@@ -28,13 +21,6 @@ export function tuneV8(
   budgetBytes = Infinity,
   setFlags = setFlagsFromString,
 ): void {
-  if (version.startsWith('11.3.')) {
-    setFlags(`--interrupt-budget=${interruptBudget}`);
-    // Most small functions are soon inlined into their callers, so compiling them early is wasted.
-    setFlags('--max-bytecode-size-for-early-opt=0');
-    // Peeling compiles the body of each loop twice.
-    setFlags('--no-turbo-loop-peeling');
-  }
   // Otherwise buffers have a low limit of their own, and large values or lists cause one full collection after another.
   if (version.startsWith('14.6.') && budgetBytes >= roomyBudgetBytesMin)
     setFlags('--external-memory-accounted-in-global-limit');
@@ -45,7 +31,7 @@ export function tuneV8(
   // They and all that they refer to would then stay until a full collection.
   setFlags('--no-allocation-site-pretenuring');
   // In a quiet moment, the memory reducer frees the hidden classes of requests, and with them the optimized code of the
-  // hot paths. Node.js 20 lacks this flag: see bin/kvorum.js.
+  // hot paths.
   if (major >= 12) setFlags('--memory-reducer-gc-count=0');
 }
 
@@ -55,8 +41,9 @@ const loadedSecondsMin = 5;
 const loadedMsMin = 200;
 
 /**
- * Lowers the thresholds of TurboFan, V8's best compiler, for the reason given at `interruptBudget`. That waits for some
- * seconds of load: without spare cores, both compilers at once would halve the node's first rate.
+ * Lowers the thresholds of TurboFan, V8's best compiler. Most code runs once per replication round, so with the defaults
+ * it stays unoptimized for many seconds under load: after each start, and again when a follower becomes leader.
+ * This waits for some seconds of load: without spare cores, both compilers at once would halve the node's first rate.
  * `activeMs` returns the total time that the event loop has worked.
  */
 export function optimizeUnderLoad(

@@ -1,4 +1,4 @@
-/** An HTTP agent that honours the proxy variables. Node.js 20 has none. Import this file lazily. */
+/** An HTTP agent that honours the proxy variables. Import this file lazily. */
 import http from 'node:http';
 import https from 'node:https';
 import { connect, type Socket } from 'node:net';

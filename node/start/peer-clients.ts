@@ -34,7 +34,10 @@ export function openPeerClients(
   { roster, dialPeer, runs, onUnreachable }: Deps,
 ): PeerClients {
   const { clock, random, logger, opened, onFatal } = ports;
-  const { openTransport = (...args) => new PeerTransport(...args) } = ports;
+  const {
+    openTransport = (...args: ConstructorParameters<typeof PeerTransport>) =>
+      new PeerTransport(...args),
+  } = ports;
   const transport = openTransport(peerIdentity, { clock, random, logger, dialPeer, onUnreachable });
   opened.add(() => transport.close());
   const addressOf = (peer: NodeId): string | undefined => transport.addressOf(peer);

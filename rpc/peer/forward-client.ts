@@ -28,7 +28,6 @@ import { peerMethods, takeBatch } from './channel.ts';
 import type { Dial, DialPeer, PeerStream } from './channel.ts';
 import type { PeerAddresses } from './transport.ts';
 
-export type { ForwardCommand } from './codec/forward-codec.ts';
 import type { ForwardOutcome } from '../../service/index.ts';
 
 type ForwardStreamDeps = Pick<ForwardClientDeps, 'clock' | 'logger'> & { readonly dial: Dial };

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
-import { create, extract } from 'tar';
+import { createSync, extractSync } from 'tar';
 import { copyDependencies } from './dependencies.mjs';
 import { manifest } from './entry-points.mjs';
 import { copyRuntime, inspectRuntime } from './runtime.mjs';
@@ -45,7 +45,7 @@ export async function buildArchive(runtime, { tarball, staging, out }) {
   const name = `${basename(tarball, '.tgz')}-linux-${runtime.arch}`;
   const folder = join(staging, name);
   mkdirSync(folder);
-  extract({ file: tarball, cwd: folder, strip: 1, strict: true, sync: true });
+  extractSync({ file: tarball, cwd: folder, strip: 1, strict: true });
   await assemble(folder, runtime, staging);
 
   const file = join(out, `${name}.tar.gz`);
@@ -56,7 +56,7 @@ export async function buildArchive(runtime, { tarball, staging, out }) {
   const fixed = { portable: true, mtime: new Date('2000-01-01T00:00Z'), onWriteEntry: setMode };
   mkdirSync(out, { recursive: true });
   const options = { file, cwd: staging, gzip: true, noDirRecurse: true, strict: true, ...fixed };
-  void create({ ...options, sync: true }, [name, ...paths]);
+  createSync(options, [name, ...paths]);
   writeFileSync(`${file}.sha256`, checksumLine(file));
   return file;
 }
@@ -81,7 +81,6 @@ async function assemble(folder, runtime, staging) {
     execFileSync(join(folder, 'bin/kvorum'), ['--version'], { stdio: 'pipe' });
 }
 
-function setMode({ path, stat }) {
-  const isExecutable = stat.isDirectory() || programs.test(path);
-  stat.mode = (stat.mode & ~0o7777) | (isExecutable ? 0o755 : 0o644);
+function setMode(entry) {
+  entry.mode = entry.type === 'Directory' || programs.test(entry.path) ? 0o755 : 0o644;
 }

@@ -35,7 +35,7 @@ const common = {
   absWorkingDir: dist,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   minify: true,
   // Programs see the names of classes, and stack traces show the names of functions.
   keepNames: true,

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { basename, join, posix, relative, sep } from 'node:path';
-import { extract } from 'tar';
+import { extractSync } from 'tar';
 import { pack } from './npm.mjs';
 
 const withSlashes = (path) => path.replaceAll(sep, '/');
@@ -36,7 +36,7 @@ function download({ name, version, integrity }, staging) {
     throw new Error(`the registry's ${name}@${version} differs from that of package-lock.json`);
   const cwd = `${file}.unpacked`;
   mkdirSync(cwd, { recursive: true });
-  extract({ file, cwd, strip: 1, strict: true, sync: true });
+  extractSync({ file, cwd, strip: 1, strict: true });
   return cwd;
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { extract } from 'tar';
+import { extractSync } from 'tar';
 import { inspectElf } from './elf.mjs';
 
 /** A minimal Debian has these: glibc, and the C++ runtime that apt needs. */
@@ -58,7 +58,7 @@ function unpack(file, staging) {
   const wanted = new Set(['bin/node', 'LICENSE', versionHeader]);
   const filter = (path) => wanted.has(path.slice(path.indexOf('/') + 1));
   try {
-    extract({ file, cwd, filter, strip: 1, strict: true, sync: true });
+    extractSync({ file, cwd, filter, strip: 1, strict: true });
   } catch (cause) {
     throw new Error(`cannot unpack ${file}: ${cause.message}`, { cause });
   }

@@ -255,7 +255,7 @@ export class PendingWrites {
       incarnation: this.#owner.incarnation,
       requestId: write.requestId,
     };
-    // Not a spread: on Node.js 20, adding a key after one gives each object its own hidden class, which is slow.
+    // Not a spread: adding a key after one gives each object its own hidden class, which is slow.
     const command = encodeCommand(Object.assign({}, write.command, { origin }));
     const forwarded = { term, command, user: write.user, rivalry: this.#rivalryOf(write) };
     this.#deps.forward(leader, forwarded, databaseOf(write.command)).then(

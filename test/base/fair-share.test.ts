@@ -17,7 +17,7 @@ test('each user that takes all it can leaves room for the next, and gets its sha
   expect([share.total, takeAll(share, 1, '5')]).toEqual([0, 6400]);
 });
 
-test('whatever users take, the backend has a tenth, and another database a fifth', () => {
+test('whatever users take, the backend has a tenth, and another database a fifth', async () => {
   const requests = fc.array(fc.tuple(fc.nat(5), fc.nat(700)));
   const property = fc.property(requests, (wanted) => {
     const share = new FairShare(1000);
@@ -26,7 +26,7 @@ test('whatever users take, the backend has a tenth, and another database a fifth
     for (let user = 0; user < 500; user += 1) takeAll(share, 1, `${user}`);
     expect([takeAll(share, 1), takeAll(share, 2)]).toEqual([100, 200]);
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 test('users take turns with each other, and together with the backend', () => {

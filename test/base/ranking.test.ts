@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Ranking } from '../../base/ranking.ts';
 
-test('agrees with sorting all values', () => {
+test('agrees with sorting all values', async () => {
   const change = fc.tuple(fc.nat(8), fc.option(fc.nat(20), { nil: undefined }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(change)), (rounds) => {
       const [ranking, values] = [new Ranking<number>(3), new Map<number, number | undefined>()];
       for (const changes of rounds) {

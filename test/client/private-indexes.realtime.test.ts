@@ -148,7 +148,7 @@ async function observe({ leadingParts, unique, granted, shared, probes }, hidden
   return seen;
 }
 
-const isOblivious = fc.asyncProperty(worlds, async (world) =>
+const isOblivious = fc.property(worlds, async (world) =>
   isDeepStrictEqual(await observe(world, world.hidden[0]), await observe(world, world.hidden[1])),
 );
 
@@ -159,7 +159,7 @@ test('no list, count, check or error depends on an entry that the token may not 
 test('that property fails if a right to a part of an index covers all of it', async () => {
   const spy = vi.spyOn(KeyPrefixes.prototype, 'requireList').mockReturnValue();
   onTestFinished(() => spy.mockRestore());
-  expect((await fc.check(isOblivious, { seed: 19, numRuns: 15, endOnFailure: true })).failed).toBe(
-    true,
-  );
+  await expect(
+    fc.assert(isOblivious, { seed: 19, numRuns: 15, endOnFailure: true }),
+  ).rejects.toThrow('Counterexample');
 });

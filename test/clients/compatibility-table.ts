@@ -38,7 +38,7 @@ export function compatibilityPage(results: {
   );
   return `# Compatibility
 
-Unmodified Deno 2.9.6 and \`@deno/kv\` 0.14.0 on Node.js 20 run the [${catalog.length} cases](cases) against their own SQLite
+Unmodified Deno 2.9.10 and \`@deno/kv\` 0.14.2 on Node.js 26 run the [${catalog.length} cases](cases) against their own SQLite
 database, which validates each case, and against a three-node cluster. Kvorum's own client, \`kvorum\`, runs them over gRPC.
 \`catalog.test.ts\` [generates this page](README.md).
 

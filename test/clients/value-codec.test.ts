@@ -27,8 +27,8 @@ function runInDeno(
     .map((hex) => read(Buffer.from(hex, 'hex')));
 }
 
-test('any value is the same after Deno has read and written it', () => {
-  const samples = fc.sample(values, { seed: 3, numRuns: 300 });
+test('any value is the same after Deno has read and written it', async () => {
+  const samples = await fc.sample(values, { seed: 3, numRuns: 300 });
   const lines = samples.map(
     (value) => `write(read('${Buffer.from(serialize(value)).toString('hex')}'));`,
   );
@@ -37,10 +37,10 @@ test('any value is the same after Deno has read and written it', () => {
   );
 });
 
-test('Deno reads what is written as JSON', () => {
-  const texts = fc
-    .sample(values, { seed: 4, numRuns: 100 })
-    .map((value) => encodeJsonValue({ encoding: 'v8', bytes: serialize(value) }));
+test('Deno reads what is written as JSON', async () => {
+  const texts = (await fc.sample(values, { seed: 4, numRuns: 100 })).map((value) =>
+    encodeJsonValue({ encoding: 'v8', bytes: serialize(value) }),
+  );
   const stored = [...texts, String.raw`{"__proto__":{"\ud800":1e300}}`].map((text) =>
     decodeJsonMessage(text),
   );
@@ -50,10 +50,10 @@ test('Deno reads what is written as JSON', () => {
   );
 });
 
-test('a user may store what Deno writes, unchanged', () => {
-  const lines = fc
-    .sample(modestValues, { seed: 5, numRuns: 200 })
-    .map((value) => `write(read('${Buffer.from(serialize(value)).toString('hex')}'));`);
+test('a user may store what Deno writes, unchanged', async () => {
+  const lines = (await fc.sample(modestValues, { seed: 5, numRuns: 200 })).map(
+    (value) => `write(read('${Buffer.from(serialize(value)).toString('hex')}'));`,
+  );
   lines.push(
     `write([new DOMException('late'), new AggregateError([], 'all', { cause: 1 }), [1, , 2.5], new Date(NaN)]);`,
   );
@@ -64,11 +64,11 @@ test('a user may store what Deno writes, unchanged', () => {
   expect(kept).toEqual(lines.map(() => true));
 });
 
-test('Deno reads whatever a user may store', () => {
+test('Deno reads whatever a user may store', async () => {
   const deepest = ['[', '{"a":'].map((open, at) =>
     serialize(JSON.parse(`${open.repeat(512)}1${']}'.charAt(at).repeat(512)}`)),
   );
-  const stored = [...acceptedMutants(2, 300), ...deepest].map((bytes) =>
+  const stored = [...(await acceptedMutants(2, 300)), ...deepest].map((bytes) =>
     Buffer.from(bytes).toString('hex'),
   );
   const failed = runInDeno(

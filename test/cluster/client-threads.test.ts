@@ -14,7 +14,7 @@ import { freePorts } from '../support/free-ports.ts';
 const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
 const nodeOptions = ['--client-threads=2'];
 const portOf = (address) => Number(address.split(':').at(-1));
-const isSupported = process.platform === 'linux' && Number.parseInt(process.versions.node) > 22;
+const isSupported = process.platform === 'linux';
 
 /** At SIGUSR2, ends the threads that have started since the last signal. */
 const crashing = `const workers = [];

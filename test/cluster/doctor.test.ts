@@ -62,9 +62,7 @@ test('doctor follows a cluster from health to the loss of its quorum, and action
   expect(kvorum(root, 'backup', 'save', join(cluster.directory, 'saved')).status).toBe(0);
   await audited(/backup\.save/, /"done"/, local);
   expect((await settled()).codes).toEqual([]);
-  expect(kvorum(root, 'doctor').stdout.includes(`Node.js ${process.versions.node} on n1`)).toBe(
-    Number(process.versions.node.split('.')[0]) < 24,
-  );
+  expect(kvorum(root, 'doctor').stdout).not.toContain('Node.js');
   expect(doctor(app)).toEqual({ status: 5, codes: [] });
 
   expect(kvorum(app, 'db', 'create', 'shop', '--endpoint', n4.endpoint).status).toBe(5);

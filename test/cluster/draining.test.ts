@@ -11,7 +11,7 @@ import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { clusterToken as token, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { databaseIdOf } from '../support/net/connect-requests.ts';
 
-const hasThreads = process.platform === 'linux' && Number.parseInt(process.versions.node) > 22;
+const hasThreads = process.platform === 'linux';
 const key = encodeKey(['flag']);
 const watch = kvMethods.Watch.request.encode({ keys: [key] }).finish();
 const calls = [{ path: kvMethods.Watch.path, request: watch }];

@@ -9,7 +9,7 @@ import { TestCluster } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { hashOf } from '../support/rpc/catalog-fixture.ts';
 
-const hasThreads = process.platform === 'linux' && Number.parseInt(process.versions.node) > 22;
+const hasThreads = process.platform === 'linux';
 
 function connect(endpoint, token) {
   const options = { endpoints: [endpoint], token, timeoutMs: 30_000 };

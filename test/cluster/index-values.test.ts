@@ -62,7 +62,7 @@ async function replay(log: readonly Command[], node: string, ...args: string[]):
 test.skipIf(isMissing('another major version of Node.js, later on PATH', otherNode, ['--version']))(
   'another major version of Node.js, with a small stack, reaches the same state hash and results',
   async () => {
-    const random = fc.sample(fc.oneof(wellFormed, damaged), { seed: 1, numRuns: 300 });
+    const random = await fc.sample(fc.oneof(wellFormed, damaged), { seed: 1, numRuns: 300 });
     const log = await logOf([
       ...create('live', fields),
       ...[...goldenValues, ...costly(4000), ...random].map((value, at) =>
@@ -84,7 +84,7 @@ test.skipIf(isMissing('another major version of Node.js, later on PATH', otherNo
 );
 
 test('no value stops apply, or takes more work than its size allows', async () => {
-  const random = fc.sample(damaged, { seed: 2, numRuns: 60 });
+  const random = await fc.sample(damaged, { seed: 2, numRuns: 60 });
   const values = [...goldenValues, ...costly(60_000), ...random];
   const log = await logOf([
     ...create('live', ['.', '[]', '[].a', '[].0.1']),

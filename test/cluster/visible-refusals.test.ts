@@ -11,7 +11,6 @@ import { clusterToken as token } from '../support/cluster/kv-cluster.ts';
 const adminToken = 'the-token-of-the-admin';
 const bearer = (text) => ({ authorization: `Bearer ${text}` });
 const isLinux = process.platform === 'linux';
-const hasThreads = isLinux && Number.parseInt(process.versions.node) > 22;
 
 async function startNode(flags, limits = () => ({})) {
   const cluster = await TestCluster.prepare(1, { token, nodeOptions: flags });
@@ -61,7 +60,7 @@ async function leak({ endpoint }, secret, database) {
   }
 }
 
-const servers = [[], ['--grpc-server=library'], ...(hasThreads ? [['--client-threads=2']] : [])];
+const servers = [[], ['--grpc-server=library'], ...(isLinux ? [['--client-threads=2']] : [])];
 
 describe.runIf(isLinux).each(servers.map((flags) => ({ flags })))('with $flags', ({ flags }) => {
   test('leaked connections are reported, and leave room for administration', async () => {
@@ -91,7 +90,7 @@ describe.runIf(isLinux).each(servers.map((flags) => ({ flags })))('with $flags',
   });
 });
 
-test.runIf(hasThreads)('the metrics count the reads that a client thread refuses', async () => {
+test.runIf(isLinux)('the metrics count the reads that a client thread refuses', async () => {
   const { node, metrics } = await startNode(['--client-threads=2']);
   await using kv = await openKv({ endpoints: [node.endpoint], token });
   const keys = Array.from({ length: 20 }, (_, at) => ['docs', at]);

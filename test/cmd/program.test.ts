@@ -157,7 +157,7 @@ test.each([
   [['kv', 'set', 'a'], "missing required argument 'value'; see kvorum kv set --help"],
   [
     ['up', 'extra'],
-    "too many arguments for 'up'. Expected 0 arguments but got 1; see kvorum up --help",
+    "too many arguments for 'up'. Expected 0 arguments but got 1: extra; see kvorum up --help",
   ],
   [['bogus', '--help'], "unknown command 'bogus'; see kvorum --help"],
   [['kv', 'gat', '--help'], "unknown command 'gat'; see kvorum kv --help"],

@@ -3,19 +3,20 @@
  * and `Kv.get().value` a field of the result. A line names no internal type, so such a type may be renamed or split.
  */
 import { join } from 'node:path';
-import { API, SignatureKind, SymbolFlags } from 'typescript/unstable/sync';
-import type { Checker, Symbol as Declared, Type } from 'typescript/unstable/sync';
+import { API, SignatureKind, SymbolFlags } from 'typescript/sync';
+import type { Checker, Symbol as Declared, Type } from 'typescript/sync';
 
 /** `sources` has the source file of each entry point, relative to `root`. */
 export function* listExports(root: string, sources: ReadonlyMap<string, string>): Iterable<string> {
-  // This file exists only in memory. With tsconfig.json, the compiler would read the whole repository.
-  const config = join(root, 'tsconfig.exports.json');
-  const text = JSON.stringify({ extends: './tsconfig.json', include: [...sources.values()] });
-  const api = new API({ fs: { readFile: (path) => (path === config ? text : undefined) } });
+  const api = new API({ cwd: root });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects();
-    if (project === undefined) throw new Error('the compiler could not open the entry points');
-    const { checker, program } = project;
+    // With the files of tsconfig.json, the compiler would read the whole repository.
+    const { options } = api.parseConfigFile(join(root, 'tsconfig.json'));
+    const program = api.createProgram(
+      [...sources.values()].map((source) => join(root, source)),
+      options,
+    );
+    const { checker } = program.getProject();
     // Members are listed once, under the first entry point that exports their owner.
     const paths = new Map<Declared, string>();
     for (const [entry, source] of sources) {
@@ -76,7 +77,7 @@ function* listMembers(checker: Checker, paths: ReadonlyMap<Declared, string>): I
       const member = checker.getTypeOfSymbol(property);
       // The adapters take a `Pick<Kv, …>`, which would repeat the lines of `Kv`.
       const isPicked =
-        !classes.has(type.getSymbol()) && classes.has(member?.getSymbol()?.getParent());
+        !classes.has(type.getSymbol()) && classes.has(member.getSymbol()?.getParent());
       if (!isPicked) yield* [`.${name}`, ...under(`.${name}`, member)];
     }
     for (const kind of [SignatureKind.Call, SignatureKind.Construct]) {
@@ -101,7 +102,7 @@ function* listMembers(checker: Checker, paths: ReadonlyMap<Declared, string>): I
 
   for (const [symbol, path] of paths) {
     for (const type of [checker.getDeclaredTypeOfSymbol(symbol), checker.getTypeOfSymbol(symbol)])
-      for (const suffix of type ? walk(type) : []) yield path + suffix;
+      for (const suffix of walk(type)) yield path + suffix;
   }
 }
 

@@ -1,21 +1,12 @@
 /** The packed adapters in Keyv's test suite, Keyv 6, cache-manager and a built Nitro server, with the guide's examples. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../client/index.ts';
 import { root } from '../clients/client-process.ts';
-import { isMissing } from '../interop/tools.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { Project, setUpMsMax } from './project.ts';
-
-const newNode =
-  String(execFileSync('which', ['-a', 'node']))
-    .trim()
-    .split('\n')
-    .find((node) => Number.parseInt(String(execFileSync(node, ['--version'])).slice(1)) >= 22) ??
-  'false';
 
 /** Each example begins with the name of its file. */
 const examples = Object.fromEntries(
@@ -47,7 +38,7 @@ beforeAll(async () => {
     'kvorum',
     'kvorum-web',
     'keyv@5.6.0',
-    'keyv6@npm:keyv@6.2.0',
+    'keyv6@npm:keyv@6.3.0',
     '@keyv/test-suite@2.1.2',
     'vitest@4.1.12',
     'cache-manager@7.2.9',
@@ -68,8 +59,8 @@ afterAll(async () => {
   await cluster.close();
 });
 
-function runScript(code: string, node = 'node'): Promise<string> {
-  return project.run(node, ['--input-type=module', '--eval', code], env);
+function runScript(code: string): Promise<string> {
+  return project.run('node', ['--input-type=module', '--eval', code], env);
 }
 
 /** Starts the built Nitro server in a new process, and runs `steps` there. */
@@ -112,10 +103,8 @@ test('@keyv/test-suite passes with both clients', async () => {
   expect(output).toMatch(/Tests +(\d\d) passed \(\1\)/);
 });
 
-test.skipIf(isMissing('Node.js 22 or later on PATH', newNode, ['--version']))(
-  'Keyv 6',
-  async () => {
-    const script = `
+test('Keyv 6', async () => {
+  const script = `
     import { deepStrictEqual as same, ok, rejects } from 'node:assert';
     import Keyv from 'keyv6';
     ${clients}
@@ -138,9 +127,8 @@ test.skipIf(isMissing('Node.js 22 or later on PATH', newNode, ['--version']))(
       same([await keyv.has('b'), await other.has('a'), await other.get('a')], [false, true, new Date(0)]);
     }
     ${examples['keyv.mjs']?.replaceAll(/import .*'(?:keyv|kvorum)';/g, '')}`;
-    expect(await runScript(script, newNode)).toBe("{ title: 'About us' }\n");
-  },
-);
+  expect(await runScript(script)).toBe("{ title: 'About us' }\n");
+});
 
 test('each constructor of Keyv 6 takes the store in TypeScript', async () => {
   project.write({

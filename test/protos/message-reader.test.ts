@@ -22,6 +22,9 @@ const scalars: Record<string, fc.Arbitrary<unknown>> = {
 };
 
 function messagesOf(type: protobuf.Type): fc.Arbitrary<Record<string, unknown>> {
+  // Our writer writes every field that it is given, and protobufjs would leave out a default value.
+  for (const field of type.fieldsArray)
+    Object.defineProperty(field, 'hasPresence', { value: !field.repeated });
   const fields = type.fieldsArray
     .filter((field) => !field.map)
     .map(({ name, type: scalar, resolvedType, repeated }) => {
@@ -53,14 +56,14 @@ test.each(readdirSync(folder).filter((name) => name.endsWith('.proto')))(
         expect(codec?.encode(message).finish()).toEqual(bytes);
         expect(codec?.decode(bytes)).toMatchObject(message);
       });
-      fc.assert(property, { seed: 1, numRuns: 10 });
+      await fc.assert(property, { seed: 1, numRuns: 10 });
     }
   },
 );
 
-test('any bytes are decoded or refused with a RangeError', () => {
+test('any bytes are decoded or refused with a RangeError', async () => {
   const byte = fc.oneof(fc.nat(26), fc.constantFrom(0x7f, 0x80, 0xff), fc.nat(255));
-  const outcomes = fc.sample(fc.array(byte), { seed: 1, numRuns: 5000 }).map((numbers) => {
+  const outcomes = (await fc.sample(fc.array(byte), { seed: 1, numRuns: 5000 })).map((numbers) => {
     try {
       return typeof AtomicRequest.decode(Uint8Array.from(numbers));
     } catch (error) {

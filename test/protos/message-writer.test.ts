@@ -58,8 +58,8 @@ function written(all: readonly Step[], writer: MessageWriter | protobuf.Writer):
   return writer.finish();
 }
 
-test('writes the same bytes as protobufjs, whether new or reused', () => {
-  fc.assert(
+test('writes the same bytes as protobufjs, whether new or reused', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const expected = written(all, protobuf.Writer.create());
       expect(Buffer.compare(written(all, new MessageWriter()), expected)).toBe(0);

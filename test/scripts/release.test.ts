@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
-import { create } from 'tar';
+import { createSync } from 'tar';
 import { afterAll, expect, test } from 'vitest';
 import { inspectElf } from '../../scripts/lib/elf.mjs';
 import { inspectRuntime } from '../../scripts/lib/runtime.mjs';
@@ -50,10 +50,10 @@ const official = {
     .join(''),
 };
 
-test("a program's libraries are read from its header", () => {
+test("a program's libraries are read from its header", async () => {
   const names = fc.array(fc.stringMatching(/^lib[a-z+]{1,9}\.so\.\d$/), { maxLength: 5 });
   const path = join(home, 'program');
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.nat(), (libraries, base) => {
       writeFileSync(path, elfOf(62, libraries, base));
       expect(inspectElf(path)).toEqual({ arch: 'x64', libraries });
@@ -65,7 +65,7 @@ test("a program's libraries are read from its header", () => {
 test('a runtime is read from its folder, its program or its download, without running it', () => {
   const folder = folderOf(official);
   const file = join(home, 'node.tar.gz');
-  create({ file, cwd: folder, prefix: 'node-v26', gzip: true, sync: true }, Object.keys(official));
+  createSync({ file, cwd: folder, prefix: 'node-v26', gzip: true }, Object.keys(official));
   for (const path of [folder, join(folder, 'bin/node'), file])
     expect(inspectRuntime(path, home)).toMatchObject({
       version: '26.1.0',

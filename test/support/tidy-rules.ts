@@ -256,7 +256,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
   client: ['buffer', 'fs', 'tls', 'v8', 'worker_threads'],
-  bin: ['fs', 'module', 'path', 'v8'],
+  bin: ['fs', 'module', 'path'],
   deploy: ['http', 'https'],
   examples: [],
   'examples/client': ['fs'],

@@ -24,7 +24,8 @@ export class QueueClient extends QueueCalls {
     },
   ) {
     const { admin, clock, pin = new ClusterPin(options.endpoints) } = deps;
-    const { openChannel = (endpoint) => new Channel(endpoint, options, { clock, pin }) } = deps;
+    const { openChannel = (endpoint: string) => new Channel(endpoint, options, { clock, pin }) } =
+      deps;
     super({ call: (method, request) => call(admin, method, request) });
     this.#listenDeps = { ...options, clock, openChannel };
   }

@@ -323,13 +323,11 @@ export class NearestNodes {
     // A URL does not show whether the gRPC listeners use TLS, but another endpoint may.
     const secure = isWebEndpoint(channel.endpoint) ? endpoints.find(usesTls) : undefined;
     const namedBy = secure ?? channel.endpoint;
-    return (
-      addresses
-        .slice(0, membersMax)
-        .map((address) => locateMember(address, { namedBy, endpoints }))
-        // Only a gRPC listener reports its cluster before it gets the token.
-        .filter((endpoint) => !isWebEndpoint(endpoint) || endpoints.includes(endpoint))
-    );
+    return addresses
+      .slice(0, membersMax)
+      .map((address) => locateMember(address, { namedBy, endpoints }))
+      // Only a gRPC listener reports its cluster before it gets the token.
+      .filter((endpoint) => !isWebEndpoint(endpoint) || endpoints.includes(endpoint));
   }
 
   #addOwners(addresses: readonly string[]): void {

@@ -40,12 +40,12 @@ test.each([
   expect(validateIndex({ ...valid, fields: [field] })).toContain('is not a path');
 });
 
-test('any path reads back', () => {
+test('any path reads back', async () => {
   const names = fc.array(
     fc.string({ unit: fc.constantFrom(...'a . [ ] \\ $ &'.split(' ')), minLength: 1 }),
   );
   const paths = fc.record({ names, elementNames: names }, { requiredKeys: ['names'] });
-  for (const path of fc.sample(paths, { seed: 1, numRuns: 200 }))
+  for (const path of await fc.sample(paths, { seed: 1, numRuns: 200 }))
     expect(parseField(formatField(path))).toEqual(path);
 });
 

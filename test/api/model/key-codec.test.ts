@@ -69,8 +69,8 @@ describe('the key codec', () => {
     expect(validateKey(Buffer.from('210007ffffffffffff', 'hex'))).toBeUndefined();
   });
 
-  test('preserves the order of random keys', () => {
-    fc.assert(
+  test('preserves the order of random keys', async () => {
+    await fc.assert(
       fc.property(keyArbitrary, keyArbitrary, (left, right) => {
         const bytes = Math.sign(Buffer.compare(encodeKey(left), encodeKey(right)));
         expect(bytes).toBe(compareKeys(left, right));
@@ -79,8 +79,8 @@ describe('the key codec', () => {
     );
   });
 
-  test('round-trips random keys', () => {
-    fc.assert(
+  test('round-trips random keys', async () => {
+    await fc.assert(
       fc.property(keyArbitrary, (parts) => {
         const bytes = encodeKey(parts);
         expect(decodeKey(bytes)).toEqual({ kind: 'key', parts });
@@ -154,13 +154,13 @@ describe('the key codec', () => {
     });
   }
 
-  test('accepts the same UTF-8 as the Encoding Standard', () => {
+  test('accepts the same UTF-8 as the Encoding Standard', async () => {
     // The boundaries of UTF-8's byte classes.
     const edges = '61 7f 80 8f 90 9f a0 bf c1 c2 e0 ed ef bb f0 f4 f5 ff'.split(' ');
     const byte = fc.constantFrom(...edges).map((hex) => Number.parseInt(hex, 16));
     const bytesOf = fc.array(byte, { minLength: 1, maxLength: 6 });
     const decoder = new TextDecoder('utf-8', { fatal: true });
-    fc.assert(
+    await fc.assert(
       fc.property(bytesOf, (bytes) => {
         let isText = true;
         try {
@@ -174,8 +174,8 @@ describe('the key codec', () => {
     );
   });
 
-  test('accepts random bytes only if they are a canonical encoding', () => {
-    fc.assert(
+  test('accepts random bytes only if they are a canonical encoding', async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           fc.constantFrom(0, 1, 2, 9, 0x0b, 0x13, 0x14, 0x15, 0x1d, 0x21, 0x26, 0x61, 0xf6, 0xff),

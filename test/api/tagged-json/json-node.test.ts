@@ -32,7 +32,7 @@ function accepts(
   }
 }
 
-test('accepts exactly the texts that JSON.parse accepts', () => {
+test('accepts exactly the texts that JSON.parse accepts', async () => {
   const unit = fc.constantFrom(
     ...'{}[]",:\\/*-+.019eEu tn\n\r\t\v\0\u00A0\uFEFF\u2028'.split(''),
     'true',
@@ -44,7 +44,7 @@ test('accepts exactly the texts that JSON.parse accepts', () => {
       const position = at % (text.length + 1);
       return text.slice(0, position) + added + text.slice(position + removed);
     });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(edited, fc.string({ unit, maxLength: 5 })), (text) => {
       expect(accepts(parseJson, JsonError, text)).toBe(accepts(JSON.parse, SyntaxError, text));
     }),
@@ -52,9 +52,9 @@ test('accepts exactly the texts that JSON.parse accepts', () => {
   );
 });
 
-test('every printed number reads back', () => {
+test('every printed number reads back', async () => {
   const large = fc.bigInt({ min: -(2n ** 72n), max: 2n ** 72n }).map(Number);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.double(), large), (value) => {
       expect(parseNumber(formatNumber(value))).toBe(value);
     }),

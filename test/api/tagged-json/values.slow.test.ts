@@ -132,8 +132,8 @@ function build(values: unknown[], { kind, type, message, children }: Step): void
   }
 }
 
-test('any value reads back as the same value', () => {
-  fc.assert(
+test('any value reads back as the same value', async () => {
+  await fc.assert(
     fc.property(
       fc.array(leaf, { minLength: 1, maxLength: 4 }),
       fc.array(step, { maxLength: 6 }),
@@ -151,7 +151,7 @@ test('any value reads back as the same value', () => {
   );
 });
 
-test('bytes, a KvU64 and a value that cannot be decoded read back as the same bytes', () => {
+test('bytes, a KvU64 and a value that cannot be decoded read back as the same bytes', async () => {
   const stored = fc.oneof(
     fc.record({ encoding: fc.constant('bytes'), bytes: fc.uint8Array() }),
     fc.record({
@@ -163,7 +163,7 @@ test('bytes, a KvU64 and a value that cannot be decoded read back as the same by
       bytes: fc.uint8Array().map((rest) => Uint8Array.of(0xff, 16, 0x5c, ...rest)),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(stored, (value) => {
       const { encoding, bytes } = read(print(value));
       expect([encoding, ...bytes]).toEqual([value.encoding, ...value.bytes]);

@@ -17,21 +17,21 @@ const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const nested = (depth: number): string =>
   `ff0f ${'4101'.repeat(depth)} 30 ${'240001'.repeat(depth)}`;
 
-test('reads what V8 writes, and V8 reads what it writes', () => {
+test('reads what V8 writes, and V8 reads what it writes', async () => {
   const agrees = fc.property(values, (value) => {
     const expected = observe(value);
     expect(observe(deserializeOrThrow(serializeInV8(value)))).toEqual(expected);
     expect(observe(v8.deserialize(serialize(value)))).toEqual(expected);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 300 });
+  await fc.assert(agrees, { seed: 1, numRuns: 300 });
 });
 
-test("writes V8's bytes where V8 has one form, for classes and other realms too", () => {
+test("writes V8's bytes where V8 has one form, for classes and other realms too", async () => {
   const foreign: unknown = runInNewContext(`new Set([
     new Map([[1, [2]]]), new Date(1), /a/g, new RangeError('m'), Int8Array.of(1), Object(1n), Object.create(null),
     new (class extends Set {})([1]), new (class { a = 1; [Symbol.toStringTag] = 'Map' })(),
   ])`);
-  for (const value of [foreign, ...fc.sample(leaves, { seed: 2, numRuns: 200 })]) {
+  for (const value of [foreign, ...(await fc.sample(leaves, { seed: 2, numRuns: 200 }))]) {
     expect(hexOf(serialize(value))).toBe(hexOf(toCommonVersion(serializeInV8(value))));
   }
 });

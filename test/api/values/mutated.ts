@@ -22,11 +22,11 @@ const byte = fc.oneof(
 );
 const edit = fc.tuple(fc.nat(), fc.nat(1), fc.array(byte, { maxLength: 2 }));
 
-export function acceptedMutants(seed: number, numRuns: number): Uint8Array[] {
-  const edits = fc.sample(edit, { seed, numRuns: 4001 });
+export async function acceptedMutants(seed: number, numRuns: number): Promise<Uint8Array[]> {
+  const edits = await fc.sample(edit, { seed, numRuns: 4001 });
   const accepted: Uint8Array[] = [];
   let next = 0;
-  for (const value of fc.sample(values, { seed, numRuns }).flat()) {
+  for (const value of (await fc.sample(values, { seed, numRuns })).flat()) {
     let bytes = serialize(value);
     for (let step = 0; step < 12 && bytes.length < 300; step += 1) {
       const [at, removed, added] = edits[next++ % edits.length] ?? [0, 0, []];

@@ -33,14 +33,14 @@ function readWarm(bytes) {
   return value;
 }
 
-test('reads the plain values that V8 writes', () => {
+test('reads the plain values that V8 writes', async () => {
   const agrees = fc.property(plain, (value) => {
     expect(observe(readWarm(v8.serialize(value)))).toEqual(observe(value));
   });
-  fc.assert(agrees, { seed: 1, numRuns: 500 });
+  await fc.assert(agrees, { seed: 1, numRuns: 500 });
 });
 
-test('of changed bytes, it reads only what the full reader reads in the same way', () => {
+test('of changed bytes, it reads only what the full reader reads in the same way', async () => {
   const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 2, ...Buffer.from('ab"co{A$0I')));
   const edits = fc.array(fc.tuple(fc.nat(), fc.nat(2), fc.array(byte, { maxLength: 2 })), {
     minLength: 1,
@@ -56,7 +56,7 @@ test('of changed bytes, it reads only what the full reader reads in the same way
     // Only the full reader accepts a byte after the value.
     expect(observe(read)).toEqual(observe(deserializeOrThrow(Uint8Array.of(...bytes, 1))));
   });
-  fc.assert(agrees, { seed: 2, numRuns: 2000 });
+  await fc.assert(agrees, { seed: 2, numRuns: 2000 });
   expect(readCount).toBeGreaterThan(100);
 });
 

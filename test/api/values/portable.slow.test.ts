@@ -21,7 +21,7 @@ const times = <T>(length: number, make: (at: number) => T) =>
 const nest = (levels: number, wrap: (inner: unknown) => unknown): unknown =>
   levels === 0 ? 1 : wrap(nest(levels - 1, wrap));
 
-test('what V8 and our serializer write is accepted, and keeps its contents', () => {
+test('what V8 and our serializer write is accepted, and keeps its contents', async () => {
   const property = fc.property(modestValues, (value) => {
     const ours = serialize(value);
     expect(portable(ours)).toBe(ours);
@@ -30,11 +30,11 @@ test('what V8 and our serializer write is accepted, and keeps its contents', () 
       observe(deserializeOrThrow(theirs)),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('whatever is accepted after damage, V8, our clients, indexes, JSON and exports read', () => {
-  const accepted = acceptedMutants(1, 400);
+test('whatever is accepted after damage, V8, our clients, indexes, JSON and exports read', async () => {
+  const accepted = await acceptedMutants(1, 400);
   expect(accepted.length).toBeGreaterThan(2000);
   for (const bytes of accepted) {
     deserialize(toCommonVersion(Buffer.from(bytes)));

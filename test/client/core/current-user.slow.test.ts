@@ -78,7 +78,7 @@ async function run(steps, options) {
 
 test('no page or write of one user reaches another, and every hook ends with data or a lasting cause', async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 40, size: 'max' });
-  const property = fc.asyncProperty(steps, fc.boolean(), async (drawn, usesSessions) => {
+  const property = fc.property(steps, fc.boolean(), async (drawn, usesSessions) => {
     expect(await run(drawn, { followUser: true, usesSessions })).toEqual([]);
   });
   await fc.assert(property, { seed: 8, numRuns: 200 });

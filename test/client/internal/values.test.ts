@@ -27,10 +27,8 @@ describe('a value written by Deno', () => {
     expect(() => stored('ff105cffffffff0f6f2204747970652204426c6f627b01')).toThrow('only Deno has');
   });
 
-  test('with a Float16Array is read if the runtime has that type, and otherwise rejected', async () => {
-    const outcome = await Promise.resolve('ff104202003e5668000200').then(stored).catch(String);
-    const rejection = expect.stringContaining('only Deno has');
-    expect(outcome).toEqual(globalThis['Float16Array']?.of(1.5) ?? rejection);
+  test('with a Float16Array is read', () => {
+    expect(stored('ff104202003e5668000200')).toEqual(Float16Array.of(1.5));
   });
 
   test('with a DOMException is read', () => {
@@ -76,7 +74,7 @@ describe('a value written by Node', () => {
 });
 
 describe('a value written by @deno/kv', () => {
-  test('is read with the typed arrays and Buffers in it', () => {
+  test('is read with the typed arrays and Buffers in it', async () => {
     const view = fc.oneof(
       fc.uint8Array().map((bytes) => Buffer.from(bytes)),
       fc.uint8Array().map(({ buffer }) => new DataView(buffer)),
@@ -90,7 +88,7 @@ describe('a value written by @deno/kv', () => {
       });
       expect(read).toEqual(value);
     });
-    fc.assert(isRead, { seed: 1 });
+    await fc.assert(isRead, { seed: 1 });
   });
 
   test('gives each view a buffer of its own', () => {

@@ -16,8 +16,8 @@ const step = fc.oneof(
 const callsOf = (ticket) => (ticket.isJoin ? (ticket.earlier ?? []).flatMap(callsOf) : [ticket]);
 const isPending = ({ state }) => state !== 'over';
 
-test('a search finds exactly the pending calls that touch its range', () => {
-  fc.assert(
+test('a search finds exactly the pending calls that touch its range', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
       const index = new SpanIndex();
       const added = new Map();

@@ -6,7 +6,7 @@ import { failureResponse, unframe } from '../../../rpc/http/web-call.ts';
 const runs = { seed: 1, numRuns: 200 };
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
 
-test('messages and the status survive any split into chunks', () => {
+test('messages and the status survive any split into chunks', async () => {
   const failure = fc.record({ code: fc.nat(16), message: fc.string({ unit: 'grapheme' }) });
   const property = fc.property(fc.array(bytes), failure, fc.nat(50), (messages, status, size) => {
     const body = Buffer.concat([...messages.map(frameOf), failureResponse(status).body]);
@@ -20,17 +20,17 @@ test('messages and the status survive any split into chunks', () => {
     expect(ends.pop()).toEqual({ kind: 'responded', code: status.code, message });
     expect([received, ends.filter(Boolean)]).toEqual([messages, []]);
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
-test('a request is exactly one frame', () => {
+test('a request is exactly one frame', async () => {
   const property = fc.property(bytes, (message) => {
     const frame = frameOf(message);
     expect(unframe(frame)).toEqual(message);
     expect(unframe(frame.subarray(0, -1))).toBeUndefined();
     expect(unframe(Buffer.concat([frame, frame]))).toBeUndefined();
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
 test.each(['<html>', '\0\x7f\0\0\0'])('%j is no response', (text) => {

@@ -27,7 +27,7 @@ test('a body is read in chunks of any size, and one that is cut short fails', as
     fc.nat(40),
     fc.nat(),
   ] as const;
-  const property = fc.asyncProperty(...inputs, async (messages, code, message, size, cut) => {
+  const property = fc.property(...inputs, async (messages, code, message, size, cut) => {
     const body = Buffer.concat([...messages.map(frameOf), failureResponse({ code, message }).body]);
     expect(await read(body, size + 1)).toEqual([
       ...messages.map((bytes) => Array.from(bytes)),

@@ -18,6 +18,7 @@ const call =
   (request) =>
     promisify((done: (error: unknown) => void) => void request.session[method](done))();
 const lasting = (ms: number): SessionData => ({
+  // oxlint-disable-next-line typescript/no-deprecated -- a store gets and returns this field
   cookie: { originalMaxAge: hourMs, expires: new Date(Date.now() + ms) },
 });
 
@@ -139,6 +140,7 @@ test('get reports the expiry that touch has set', async () => {
   const store = new SessionStore({ kv: await open('main') });
   await store.set('a', lasting(hourMs));
   await store.touch('a', lasting(5 * hourMs));
+  // oxlint-disable-next-line typescript/no-deprecated -- a store gets and returns this field
   const expires = new Date((await store.get('a'))?.cookie.expires ?? 0);
   expect((expires.getTime() - Date.now()) / hourMs).toBeCloseTo(5, 0);
 });

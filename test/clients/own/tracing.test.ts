@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { context, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
-import { BasicTracerProvider, type ReadableSpan } from '@opentelemetry/sdk-trace-base';
+import { TracerProvider, type ReadableSpan } from '@opentelemetry/sdk-trace';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../../client/index.ts';
@@ -34,7 +34,7 @@ function register(hooks = {}): void {
     ...hooks,
   };
   trace.disable();
-  trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [processor] }));
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [processor] }));
 }
 
 const within = <T>(name: string, work: () => Promise<T>) =>
@@ -42,7 +42,7 @@ const within = <T>(name: string, work: () => Promise<T>) =>
 
 function pathOf({ name, parentSpanContext, attributes }: ReadableSpan): string {
   const parent = spans.find((span) => span.spanContext().spanId === parentSpanContext?.spanId);
-  return `${parent ? `${pathOf(parent)}/` : ''}${String(attributes['db.operation.name'] ?? name)}`;
+  return `${parent ? `${pathOf(parent)}/` : ''}${(attributes['db.operation.name'] as string | undefined) ?? name}`;
 }
 const paths = () => spans.map(pathOf);
 

@@ -6,6 +6,10 @@ import { createSecureServer } from 'node:http2';
 import { expect, onTestFinished, test } from 'vitest';
 import { certificateFile, tlsFiles } from '../../support/cluster/kv-cluster.ts';
 import { root } from '../client-process.ts';
+import { findRuntime } from '../install/archive.ts';
+
+/** In CI, this is Node.js 26.10. */
+const affectedNode = `${findRuntime()}/bin/node`;
 
 /** Reads no request before `/thaw` arrives, and then responds to that request alone. */
 async function startFrozenServer() {
@@ -51,7 +55,7 @@ test.each([
     for (const _ of [1, 2]) await (await fetch(url + '/thaw')).text();
     process.exit(0);`;
   const url = await startFrozenServer();
-  const child = spawn(process.execPath, ['--input-type=module', '-e', program, url], {
+  const child = spawn(affectedNode, ['--input-type=module', '-e', program, url], {
     cwd: root,
     env: { NODE_EXTRA_CA_CERTS: certificateFile },
     stdio: ['ignore', 'ignore', 'inherit'],

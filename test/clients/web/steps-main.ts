@@ -74,10 +74,11 @@ export const steps: Record<string, (runtime: string) => Promise<unknown>> = {
       const key = [runtime, fault];
       await (await open()).increment(key);
       const watch = (await open()).watch([key]).getReader();
+      const [reader, purger] = [await open(), await open()];
       const [eventual, watched] = await Promise.all([
-        (await open()).get(key, { consistency: 'eventual' }),
+        reader.get(key, { consistency: 'eventual' }),
         watch.read(),
-        (await open()).queue('empty').purge(),
+        purger.queue('empty').purge(),
       ]);
       await watch.cancel();
       return [fault, [eventual.value, watched.value?.[0]?.value]] as const;

@@ -118,13 +118,13 @@ test('grpc-server is own or library', () => {
   ]);
 });
 
-test('client threads need our own server, and a runtime whose threads can share a port', () => {
-  const needs = (version) => {
-    using _ = vi.spyOn(process, 'versions', 'get').mockReturnValue({ node: version });
+test('client threads need our own server, and a system whose threads can share a port', () => {
+  const needs = (platform) => {
+    using _ = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
     return problems({ 'client-threads': '2' }).join('');
   };
-  expect(needs('22.11.0')).toContain('needs Linux and Node.js 22.12 or later');
-  expect(needs('22.12.0') === '').toBe(process.platform === 'linux');
+  expect(needs('darwin')).toContain('needs Linux, not darwin');
+  expect(needs('linux')).toBe('');
   expect(problems({ 'client-threads': '2', 'grpc-server': 'library' })).toContain(
     'client-threads: cannot be used with grpc-server library',
   );

@@ -102,7 +102,7 @@ describe('peer certificates', async () => {
   );
 
   test.each([
-    ['a key of another type', { key: edKey.toString() }, 'does not match the certificate'],
+    ['a key of another type', { key: edKey }, 'does not match the certificate'],
     ['another key', { key: leaf.key }, 'does not match the certificate'],
     ['a server certificate', await ca.issue({ usages: ['serverAuth'] }), 'serverAuth,clientAuth'],
     ['no usages', await ca.issue({ usages: [] }), 'serverAuth,clientAuth'],

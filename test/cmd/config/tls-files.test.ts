@@ -35,7 +35,7 @@ test.each([
   ['Ed25519', () => generateKeyPairSync('ed25519')],
 ])('an %s key of another certificate is rejected, and not quoted', async (_type, generate) => {
   const other = generate().privateKey;
-  const text = other.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const text = other.export({ type: 'pkcs8', format: 'pem' });
   const result = await read({ c: cert, k: text });
   expect(result).toMatchObject({ problems: [expect.stringMatching(/^tls-cert and tls-key: /)] });
   expect(JSON.stringify(result)).not.toContain(text.split('\n')[1]);

@@ -66,9 +66,9 @@ test('all invalid hosts are reported together', () => {
   expect(() => parseExtraNames(['*.com', 'a:443'])).toThrow(/"\*.com".*\n.*"a:443"/);
 });
 
-test('any text is either rejected or yields valid hosts that round-trip', () => {
+test('any text is either rejected or yields valid hosts that round-trip', async () => {
   const noise = fc.string({ unit: fc.constantFrom(...'aB01.:-_=[], \'"$ü%/'.split('')) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(noise, fc.ipV4(), fc.ipV6(), fc.string()), (text) => {
       let nodes;
       try {

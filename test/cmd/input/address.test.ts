@@ -36,8 +36,8 @@ test.each(['host', ':1', '[::1]'])('without defaults, %j is incomplete', (text) 
   expect(parseAddress(text)).toHaveProperty('problem');
 });
 
-test('an address round-trips', () => {
-  fc.assert(
+test('an address round-trips', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain()),
       fc.integer({ min: 1, max: 65_535 }),

@@ -41,8 +41,8 @@ test.each([
   expect(parseDuration(text)).toHaveProperty('problem', expect.stringContaining(cause));
 });
 
-test('a duration in several units is their sum', () => {
-  fc.assert(
+test('a duration in several units is their sum', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(999),
       fc.nat(999),

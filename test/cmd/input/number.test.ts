@@ -43,8 +43,8 @@ test.each([
   expect(parseDecimal(text)).toHaveProperty('problem', expect.stringContaining(cause));
 });
 
-test('an integer is read exactly or refused', () => {
-  fc.assert(
+test('an integer is read exactly or refused', async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, 2n ** 54n), (number) => {
       const parsed = parseInteger(number.toLocaleString('en-US'));
       expect('value' in parsed ? BigInt(parsed.value) : undefined).toBe(

@@ -4,8 +4,8 @@ import { decodeLeniently, decodeText } from '../../../cmd/input/text.ts';
 
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
-test('text with a byte order mark is decoded exactly', () => {
-  fc.assert(
+test('text with a byte order mark is decoded exactly', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (value) => {
       const marked = `\uFEFF${value}`;
       for (const bytes of [Buffer.from(marked), utf16(marked), utf16(marked).swap16()])

@@ -44,8 +44,8 @@ test.each([
   expect(parseTime(text)).toHaveProperty('problem', expect.stringContaining(cause));
 });
 
-test('a time reads the same in ISO form, in seconds and in milliseconds', () => {
-  fc.assert(
+test('a time reads the same in ISO form, in seconds and in milliseconds', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1e9, max: 2 ** 35 }), (seconds) => {
       const value = seconds * 1000;
       for (const text of [new Date(value).toISOString(), `${seconds}`, `${value}`])

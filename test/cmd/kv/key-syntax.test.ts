@@ -97,8 +97,8 @@ const part: fc.Arbitrary<KeyPart> = fc.oneof(
   fc.uint8Array({ maxLength: 8 }),
 );
 
-test('any key round-trips through both printed forms', () => {
-  fc.assert(
+test('any key round-trips through both printed forms', async () => {
+  await fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 5 }), (parts) => {
       expect(hexOf(parseKey(formatKey(parts)))).toBe(hexOf(parts));
       expect(hexOf(parseKey(JSON.stringify(keyToJson(parts))))).toBe(hexOf(parts));
@@ -107,8 +107,8 @@ test('any key round-trips through both printed forms', () => {
   );
 });
 
-test('a printed path needs no quotes in a shell, unless it begins with #', () => {
-  fc.assert(
+test('a printed path needs no quotes in a shell, unless it begins with #', async () => {
+  await fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 5 }), (parts) => {
       expect(formatKey(parts)).not.toMatch(/[\s'"`$&;|<>()\\*?[\]{}~]/);
       expect(formatKey(parts)).not.toMatch(/^-\D/);

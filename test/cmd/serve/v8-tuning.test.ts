@@ -14,7 +14,7 @@ test('a flag is set only on V8 versions known to have it', () => {
     '--no-allocation-site-pretenuring',
     '--memory-reducer-gc-count=0',
   ];
-  expect(flagsFor('11.3.244.8-node.33')).toHaveLength(5);
+  expect(flagsFor('11.3.244.8-node.33')).toEqual(common.slice(0, 2));
   expect(flagsFor('13.6.233.10-node.28')).toEqual(common);
   expect(flagsFor('14.6.202.33-node.19')).toEqual([
     '--external-memory-accounted-in-global-limit',

@@ -31,7 +31,7 @@ function openThreads(length) {
   return Array.from({ length }, (_, thread) => open(new SharedLedger(memory, thread)));
 }
 
-test('threads together have the shares of one server, also after one of them has failed', () => {
+test('threads together have the shares of one server, also after one of them has failed', async () => {
   const use = fc.tuple(fc.nat(2), fc.constantFrom(...parties), fc.integer({ min: 1, max: 300 }));
   const property = fc.property(fc.array(use), (uses) => {
     const threads = openThreads(3);
@@ -45,7 +45,7 @@ test('threads together have the shares of one server, also after one of them has
     for (const [thread, party, amount] of uses) if (thread === 0) alone.add(party, -amount);
     expect(threads[1].describe()).toEqual(alone.describe());
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test("an update loses nothing that another thread adds between the update's read and write", () => {

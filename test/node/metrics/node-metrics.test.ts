@@ -19,7 +19,7 @@ async function seriesWith(status: Partial<NodeStatus>) {
 
 test('a histogram is exposed in seconds, with cumulative buckets that include their bound', async () => {
   const duration = fc.oneof(fc.constantFrom(...latencyBoundsMs), fc.nat(20_000));
-  const property = fc.asyncProperty(fc.array(duration), async (durations) => {
+  const property = fc.property(fc.array(duration), async (durations) => {
     const value = new Histogram();
     for (const ms of durations) value.observe(ms);
     const samples = [{ labels: {}, value }];

@@ -102,14 +102,14 @@ test.each<[string, Ranked[], string | undefined]>([
   expect(choose(...survivors.toReversed())).toBe(expected);
 });
 
-test('an entry that any intact survivor has applied is kept, whatever the uncommitted tails', () => {
+test('an entry that any intact survivor has applied is kept, whatever the uncommitted tails', async () => {
   const committed = '11223';
   const shape = fc.record({
     length: fc.integer({ min: 1, max: 5 }),
     lag: fc.nat(4),
     tail: fc.constantFrom('', '4', '55', '6'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(shape, { minLength: 1, maxLength: 4 }), (shapes) => {
       const survivors = shapes.map(({ length, lag, tail }, at) =>
         survivor(String(at + 1), committed.slice(0, length) + tail, {

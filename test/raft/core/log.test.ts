@@ -223,12 +223,12 @@ class ModelLog {
 
 type Step = { readonly kind: 'append' | 'truncate' | 'write' | 'durable'; readonly amount: number };
 
-it('the durable index equals the prefix that is on disk, in any order of events', () => {
+it('the durable index equals the prefix that is on disk, in any order of events', async () => {
   const anyStep: fc.Arbitrary<Step> = fc.record({
     kind: fc.constantFrom('append', 'truncate', 'write', 'durable'),
     amount: fc.integer({ min: 1, max: 3 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const log = openLog([]);
       const model = new ModelLog();

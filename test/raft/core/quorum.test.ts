@@ -115,8 +115,8 @@ describe('compared with a naive implementation', () => {
       ...(old === undefined ? {} : { votersOld: voters(...old) }),
     }));
 
-  it('the value is the largest that a quorum has reached', () => {
-    fc.assert(
+  it('the value is the largest that a quorum has reached', async () => {
+    await fc.assert(
       fc.property(anySets, fc.array(fc.nat(9), { minLength: 7, maxLength: 7 }), (sets, values) => {
         const valueOf = reached(...values);
         const slow = Array.from({ length: 10 }, (_, value) => value).findLast((value) =>
@@ -128,9 +128,9 @@ describe('compared with a naive implementation', () => {
     );
   });
 
-  it('a tally is won by a quorum, and lost once the outstanding votes cannot win it', () => {
+  it('a tally is won by a quorum, and lost once the outstanding votes cannot win it', async () => {
     const anyVotes = fc.array(fc.constantFrom('y', 'n', '.'), { minLength: 7, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(anySets, anyVotes, (sets, letters) => {
         const given = votes(letters.join(''));
         const canWin = isQuorum(sets, (voter) => given.get(voter) !== false);

@@ -17,10 +17,10 @@ const send = (request: PlacementRequest) =>
 const placement = { leaderRegions: ['us', 'eu'], readLeaseRegions: ['asia'] };
 const index = asLogIndex(7);
 
-test('a request keeps absent and empty lists apart', () => {
+test('a request keeps absent and empty lists apart', async () => {
   const list = fc.array(fc.stringMatching(/^[a-z0-9-]{1,63}$/), { maxLength: 32 });
   const lists = fc.record({ leaderRegions: list, readLeaseRegions: list }, { requiredKeys: [] });
-  fc.assert(
+  await fc.assert(
     fc.property(lists, fc.boolean(), (given, force) => {
       expect(send({ ...given, force, basedOn: index })).toEqual({
         change: { kind: 'setPlacement', ...given },

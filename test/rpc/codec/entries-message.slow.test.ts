@@ -35,8 +35,8 @@ const cursor = fc.constantFrom('', 'AmIA', 'A'.repeat(3000));
 
 test.each([false, true])(
   'every message is read back by the generated decoder, keys only %s',
-  (keysOnly) => {
-    fc.assert(
+  async (keysOnly) => {
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 8 }), cursor, readAt, (entries, next, at) => {
         const message = encodeListMessage(
           entries.map(({ key, value, versionstamp }) => listedEntry(key, value, versionstamp)),
@@ -68,9 +68,9 @@ test.each([false, true])(
   },
 );
 
-test("a get response has the same bytes as the generated encoder's", () => {
+test("a get response has the same bytes as the generated encoder's", async () => {
   const found = fc.array(fc.tuple(entry, fc.boolean()), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(found, readAt, (entries, { readVersionstamp, stalenessMs }) => {
       const at = {
         ...(readVersionstamp !== undefined && { readVersionstamp }),

@@ -79,7 +79,7 @@ test.each([
   expect(print(value)).toBe(`{"$v8":"${Buffer.from(serialize(value)).toString('hex')}"}`);
 });
 
-test('the fast parser accepts and stores what the exact one does', () => {
+test('the fast parser accepts and stores what the exact one does', async () => {
   const token = fc.constantFrom(
     ...String.raw`{ } [ ] , : "a" "a": "\\" "\"" " 1 -0 1e-400 null {"a":1, {"a":`.split(' '),
   );
@@ -93,10 +93,10 @@ test('the fast parser accepts and stores what the exact one does', () => {
     );
     attempt(() => decodeKeyPath(text));
   });
-  fc.assert(agrees, { seed: 1, numRuns: 1000 });
+  await fc.assert(agrees, { seed: 1, numRuns: 1000 });
 });
 
-test('any bytes become JSON, which is refused or read alike by V8 and our codec', () => {
+test('any bytes become JSON, which is refused or read alike by V8 and our codec', async () => {
   let accepted = 0;
   const agrees = fc.property(values, fc.nat(200), fc.nat(255), (value, at, byte) => {
     const bytes = Buffer.from(serialize(value));
@@ -114,6 +114,6 @@ test('any bytes become JSON, which is refused or read alike by V8 and our codec'
       accepted += 1;
     }
   });
-  fc.assert(agrees, { seed: 2, numRuns: 200 });
+  await fc.assert(agrees, { seed: 2, numRuns: 200 });
   expect(accepted).toBeGreaterThan(100);
 });

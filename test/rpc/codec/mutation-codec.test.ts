@@ -15,7 +15,7 @@ const decode = (bytes: Uint8Array) => decodeAtomicRequest(bytes, { database: 0, 
 const key = keyOf('a');
 const range = { kind: 10, key, end: keyOf('b') };
 
-test('the mutations without a value arrive as they were sent', () => {
+test('the mutations without a value arrive as they were sent', async () => {
   const bound = fc.uint8Array({ minLength: 1 }).map((bytes) => Buffer.from(bytes));
   const count = fc.maxSafeNat();
   const expiry = fc.oneof(
@@ -37,7 +37,7 @@ test('the mutations without a value arrive as they were sent', () => {
   const property = fc.property(fc.array(mutation), (mutations) => {
     expect(decode(encodeAtomicRequest({ checks: [], mutations })).mutations).toEqual(mutations);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each<[string, wire.IAtomicRequest]>([

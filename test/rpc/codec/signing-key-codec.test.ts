@@ -61,7 +61,7 @@ describe.each([
     }
   });
 
-  test('a damaged key is read, or refused without a quote', () => {
+  test('a damaged key is read, or refused without a quote', async () => {
     const property = fc.property(
       fc.nat(),
       fc.nat(3),
@@ -85,7 +85,7 @@ describe.each([
         }
       },
     );
-    expect(() => fc.assert(property, { seed: 1, numRuns: 40 })).not.toThrow();
+    await expect(fc.assert(property, { seed: 1, numRuns: 40 })).resolves.toBeUndefined();
   });
 });
 

@@ -26,8 +26,8 @@ function read(json: string): unknown {
   }
 }
 
-test('an array splits into the texts of its items', () => {
-  fc.assert(
+test('an array splits into the texts of its items', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.json()), fc.constantFrom(',', ' ,\r\n\t'), (items, comma) => {
       expect([...membersOf(`[ ${items.join(comma)} ]`, 'body')]).toEqual(items);
     }),
@@ -35,9 +35,9 @@ test('an array splits into the texts of its items', () => {
   );
 });
 
-test('a body with a typo is refused, or read as JSON.parse reads it', () => {
+test('a body with a typo is refused, or read as JSON.parse reads it', async () => {
   const typos = fc.constantFrom('', ',', '"', '\\', '[', ']', '{', '}', ':', ' ');
-  fc.assert(
+  await fc.assert(
     fc.property(samples, fc.nat(), fc.nat(1), typos, (sample, position, removed, typo) => {
       const json = JSON.stringify(sample);
       expect(read(json)).toEqual(sample);

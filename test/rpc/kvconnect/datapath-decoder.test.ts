@@ -52,7 +52,7 @@ function plain(part: unknown): unknown {
 }
 
 describe('reads what another codec has written', () => {
-  test('an atomic write', () => {
+  test('an atomic write', async () => {
     const property = fc.property(write, (made) => {
       const { checks, mutations, enqueues } = decodeAtomicWrite(encodeWrite(made));
       expect(plain(checks)).toEqual(plain(made.checks));
@@ -81,16 +81,16 @@ describe('reads what another codec has written', () => {
         ),
       );
     });
-    fc.assert(property, { seed: 11, numRuns: 300 });
+    await fc.assert(property, { seed: 11, numRuns: 300 });
   });
 
-  test('a read and a watch', () => {
+  test('a read and a watch', async () => {
     const property = fc.property(read, watch, (madeRead, madeWatch) => {
       expect(plain(decodeSnapshotRead(encodeRead(madeRead)))).toEqual(plain(madeRead.ranges));
       const keys = madeWatch.keys.map(({ key }) => key);
       expect(plain(decodeWatch(encodeWatch(madeWatch)))).toEqual(plain(keys));
     });
-    fc.assert(property, { seed: 12, numRuns: 200 });
+    await fc.assert(property, { seed: 12, numRuns: 200 });
   });
 });
 
@@ -118,10 +118,12 @@ describe('garbage', () => {
     }
   };
 
-  test('of random or damaged requests either succeeds or is rejected', () => {
+  test('of random or damaged requests either succeeds or is rejected', async () => {
     const random = seededRandom(7);
     const below = (count: number) => Math.floor(random.next() * count);
-    const valid = fc.sample(write, { seed: 13, numRuns: 40 }).map((made) => encodeWrite(made));
+    const valid = (await fc.sample(write, { seed: 13, numRuns: 40 })).map((made) =>
+      encodeWrite(made),
+    );
     for (let round = 0; round < 4000; round += 1) {
       const base = valid[below(valid.length)] ?? Buffer.alloc(0);
       const body =

@@ -35,7 +35,7 @@ const shown = ({ key, entry: { value, versionstamp } }: { key: Buffer; entry: St
   versionstamp: Buffer.from(versionstamp),
 });
 
-test('another codec reads a point read', () => {
+test('another codec reads a point read', async () => {
   const property = fc.property(fc.array(maybe, { maxLength: 5 }), (ranges) => {
     expect(decodeReadOutput(encodePointRead(ranges, snapshotReadEnds.strong))).toEqual({
       ranges: ranges.map((found) => ({ values: found === undefined ? [] : [shown(found)] })),
@@ -44,10 +44,10 @@ test('another codec reads a point read', () => {
       status: 1,
     });
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
 
-test('another codec reads ranges whose sizes were computed in advance', () => {
+test('another codec reads ranges whose sizes were computed in advance', async () => {
   const property = fc.property(
     fc.array(fc.array(entry, { maxLength: 4 }), { maxLength: 3 }),
     (ranges) => {
@@ -63,10 +63,10 @@ test('another codec reads ranges whose sizes were computed in advance', () => {
       expect(read).toEqual(ranges.map((entries) => ({ values: entries.map(shown) })));
     },
   );
-  fc.assert(property, { seed: 2, numRuns: 100 });
+  await fc.assert(property, { seed: 2, numRuns: 100 });
 });
 
-test('another codec reads the frames of a watch', () => {
+test('another codec reads the frames of a watch', async () => {
   const property = fc.property(fc.array(fc.tuple(bytes(5), maybe), { maxLength: 5 }), (found) => {
     const keys = found.map(([key]) => key);
     const frame = encodeWatchFrame(
@@ -82,7 +82,7 @@ test('another codec reads the frames of a watch', () => {
       })),
     });
   });
-  fc.assert(property, { seed: 3, numRuns: 200 });
+  await fc.assert(property, { seed: 3, numRuns: 200 });
   expect([...keepAliveFrame]).toEqual([0, 0, 0, 0]);
 });
 

@@ -89,9 +89,9 @@ test.each([
   expect(dataUrl(`https://proxy${path}`, prefix).href).toBe(`https://proxy${expected}`);
 });
 
-test('no forwarded prefix leads to another origin, a query or a fragment', () => {
+test('no forwarded prefix leads to another origin, a query or a fragment', async () => {
   const unit = fc.constantFrom('/', '/', '\\', 'a', ':', '@', '.', '?', '#', '\t', '%2f', 'https:');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (prefix) => {
       expect(dataUrl('https://proxy/kv/', prefix).href).toMatch(
         /^https:\/\/proxy\/(?:[^?#]*\/)?v2$/,

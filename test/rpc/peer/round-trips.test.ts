@@ -127,6 +127,8 @@ const isHandled = (bytes: Uint8Array): boolean => {
   }
 };
 
-test('any other bytes are decoded, or rejected as a protocol error', () => {
-  expect(fc.check(fc.property(fc.uint8Array(), isHandled), { seed: 1 }).failed).toBe(false);
+test('any other bytes are decoded, or rejected as a protocol error', async () => {
+  await expect(
+    fc.assert(fc.property(fc.uint8Array(), isHandled), { seed: 1 }),
+  ).resolves.toBeUndefined();
 });

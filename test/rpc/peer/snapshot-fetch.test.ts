@@ -117,11 +117,11 @@ test("a replica's standing survives the wire", () => {
   );
 });
 
-test.each([decodeFetchRequest, decodeReplicaReport])('%o rejects random bytes', (decode) => {
+test.each([decodeFetchRequest, decodeReplicaReport])('%o rejects random bytes', async (decode) => {
   const property = fc.property(fc.uint8Array(), (bytes) => {
     expect(() => decode(bytes)).toThrow(PeerProtocolError);
   });
-  fc.assert(property, { seed: 7 });
+  await fc.assert(property, { seed: 7 });
 });
 
 test('the member learns that the replica rejects its files (S-16)', async () => {

@@ -249,7 +249,7 @@ describe('failures', () => {
       }
       session.close();
     });
-    fc.assert(property, { seed: 1, numRuns: 1000 });
+    await fc.assert(property, { seed: 1, numRuns: 1000 });
     expect(await world.ask('read')).toEqual(['2a']);
   });
 });

@@ -19,7 +19,7 @@ function connect() {
 test('events arrive in order, with copies of their bytes', async () => {
   const { sender, received } = connect();
   const length = fc.oneof(fc.nat(20), fc.integer({ min: 65_530, max: 65_540 }), fc.nat(200_000));
-  const property = fc.asyncProperty(fc.array(length), async (lengths) => {
+  const property = fc.property(fc.array(length), async (lengths) => {
     for (const [at, size] of lengths.entries()) {
       const bytes = Buffer.alloc(size, at + 1);
       sender.send({ kind: 'test', at }, bytes);

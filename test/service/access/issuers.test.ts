@@ -129,8 +129,8 @@ test.each([
   ]);
 });
 
-test('any claim fills exactly one key part', () => {
-  fc.assert(
+test('any claim fills exactly one key part', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 100 }), (claim) => {
       const [prefix] = fillPrefixes([encodeKey(['a', '$x', 'b'])], () => claim);
       expect(decodeKey(prefix)).toMatchObject({ parts: ['a', claim, 'b'] });

@@ -34,8 +34,8 @@ function narrowedTo(prefix: readonly KeyPart[]): KeyPrefixes {
 const startsWith = (key: readonly KeyPart[], prefix: readonly KeyPart[]): boolean =>
   prefix.every((each, at) => key[at] === each);
 
-test('a prefix covers exactly the keys, and the lists, that start with its parts', () => {
-  fc.assert(
+test('a prefix covers exactly the keys, and the lists, that start with its parts', async () => {
+  await fc.assert(
     fc.property(prefixOf, keyOf, (prefix, key) => {
       const prefixes = narrowedTo(prefix);
       expect(prefixes.covers(encodeKey(key))).toBe(startsWith(key, prefix));
@@ -48,8 +48,8 @@ test('a prefix covers exactly the keys, and the lists, that start with its parts
   );
 });
 
-test('every key in a covered range starts with the prefix', () => {
-  fc.assert(
+test('every key in a covered range starts with the prefix', async () => {
+  await fc.assert(
     fc.property(prefixOf, keyOf, keyOf, (prefix, one, other) => {
       const start = encodeKey(prefix);
       const [key, end] = [encodeKey(one), encodeKey(other)];
@@ -61,9 +61,9 @@ test('every key in a covered range starts with the prefix', () => {
   );
 });
 
-test('a sealed id is a safe integer that only its secret opens', () => {
+test('a sealed id is a safe integer that only its secret opens', async () => {
   const [own, other] = [new SealedIds('a'), new SealedIds('b')];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 52 - 1 }), (id) => {
       const sealed = own.seal(id);
       expect(Number.isSafeInteger(sealed) && sealed >= 0).toBe(true);

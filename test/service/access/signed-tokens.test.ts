@@ -87,15 +87,10 @@ test('no edit of one character leaves a token valid', async () => {
   await accept(token);
   const positions = fc.nat(token.length);
   await fc.assert(
-    fc.asyncProperty(
-      positions,
-      fc.nat(1),
-      fc.string({ maxLength: 1 }),
-      async (at, removed, added) => {
-        const edited = token.slice(0, at) + added + token.slice(at + removed);
-        expect('refusal' in (await tokens.verify(edited))).toBe(edited !== token);
-      },
-    ),
+    fc.property(positions, fc.nat(1), fc.string({ maxLength: 1 }), async (at, removed, added) => {
+      const edited = token.slice(0, at) + added + token.slice(at + removed);
+      expect('refusal' in (await tokens.verify(edited))).toBe(edited !== token);
+    }),
     { seed: 1, numRuns: 300 },
   );
 });

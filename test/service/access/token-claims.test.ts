@@ -59,7 +59,7 @@ test('accepts what other libraries write', () => {
   });
 });
 
-test('any keys and any subject arrive unchanged', () => {
+test('any keys and any subject arrive unchanged', async () => {
   const part = fc.oneof(
     texts,
     fc.double({ noNaN: true }),
@@ -68,7 +68,7 @@ test('any keys and any subject arrive unchanged', () => {
     fc.uint8Array(),
   );
   const keys = fc.array(fc.array(part, { maxLength: 3 }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, keys, keys, (sub, read, write) => {
       expect(
         parse({ ...good, sub, read: read.map(keyToJson), write: write.map(keyToJson) }),
@@ -78,10 +78,10 @@ test('any keys and any subject arrive unchanged', () => {
   );
 });
 
-test('any JSON in a claim is accepted, or refused by the name of the claim', () => {
+test('any JSON in a claim is accepted, or refused by the name of the claim', async () => {
   const names = fc.constantFrom('aud', 'sub', 'exp', 'nbf', 'iat', 'read', 'write');
   const json = fc.jsonValue({ maxDepth: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       names,
       fc.oneof(
@@ -95,7 +95,7 @@ test('any JSON in a claim is accepted, or refused by the name of the claim', () 
     ),
     runs,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       expect(parse(text)).toHaveProperty('problem');
     }),

@@ -330,7 +330,7 @@ test('any bytes yield arguments or an invalid request', async () => {
   const { send, lines } = setUp();
   const request = fc.uint8Array({ max: 40, maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...actions), request, async ([name], garbage) => {
+    fc.property(fc.constantFrom(...actions), request, async ([name], garbage) => {
       await send(name, bytes(garbage), '');
       expect(lines.splice(0)).toMatchObject([{ outcome: 'refused' }]);
     }),

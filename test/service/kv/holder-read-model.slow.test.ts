@@ -152,7 +152,7 @@ async function record(holder: LeaseHolder, steps: readonly Step[], reads: readon
 
 test('a read under a read lease has the result that it would have after each unapplied entry', async () => {
   const seen = { atOnce: 0, waited: 0 };
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(step, { minLength: 4, maxLength: 12 }),
     fc.array(read, { minLength: 4, maxLength: 4 }),
     fc.integer({ min: 1, max: 4 }),

@@ -75,23 +75,19 @@ test('any records come back, however the bytes are split', async () => {
     .uint8Array({ maxLength: 40 })
     .map((bytes) => Buffer.from(bytes).toString('latin1'));
   const pairs = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key });
-  const property = fc.asyncProperty(
-    pairs,
-    fc.integer({ min: 1, max: 99 }),
-    async (given, split) => {
-      const items = given
-        .map(([key, record]) => [`d${key}`, record] as const)
-        .toSorted(([a], [b]) => (a < b ? -1 : 1));
-      const header = { ...fullHeader(), database: { name: 'shop', number: 3 } };
-      const bytes = await bytesOf(
-        writeFull(
-          header,
-          items.map((item) => [item]),
-        ),
-      );
-      expect(await read(streamOf(bytes, split))).toEqual({ header, items });
-    },
-  );
+  const property = fc.property(pairs, fc.integer({ min: 1, max: 99 }), async (given, split) => {
+    const items = given
+      .map(([key, record]) => [`d${key}`, record] as const)
+      .toSorted(([a], [b]) => (a < b ? -1 : 1));
+    const header = { ...fullHeader(), database: { name: 'shop', number: 3 } };
+    const bytes = await bytesOf(
+      writeFull(
+        header,
+        items.map((item) => [item]),
+      ),
+    );
+    expect(await read(streamOf(bytes, split))).toEqual({ header, items });
+  });
   await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
@@ -108,7 +104,10 @@ describe.each([
   test('is refused after any truncation, any flipped byte, or with more bytes', async () => {
     const bytes = await make();
     expect(await isRefused(bytes)).toBe(false);
-    const masks = fc.sample(fc.integer({ min: 1, max: 255 }), { seed: 2, numRuns: bytes.length });
+    const masks = await fc.sample(fc.integer({ min: 1, max: 255 }), {
+      seed: 2,
+      numRuns: bytes.length,
+    });
     const accepted: string[] = [];
     for (const [at, mask] of masks.entries()) {
       if (!(await isRefused(bytes.subarray(0, at)))) accepted.push(`cut at ${at}`);
@@ -124,7 +123,7 @@ test('damage anywhere in an archive of several blocks is refused, plain and encr
   const plain = await bytesOf(writeFull(full.header, [manyRecords]));
   for (const bytes of [plain, await encrypted(plain)]) {
     expect((await read(bytes, [identity])).items).toEqual(manyRecords);
-    const property = fc.asyncProperty(fc.noBias(fc.nat(bytes.length - 1)), async (at) => {
+    const property = fc.property(fc.noBias(fc.nat(bytes.length - 1)), async (at) => {
       expect(await isRefused(flipped(bytes, at))).toBe(true);
       expect(await isRefused(bytes.subarray(0, at))).toBe(true);
     });

@@ -92,7 +92,7 @@ test('a full backup alone restores the times up to its saving', () => {
   expect([-1, 0, 500, 501].map((ms) => at(ms) !== undefined)).toEqual([false, true, true, false]);
 });
 
-test('a plan exists exactly for the entries that a full backup and segments reach', () => {
+test('a plan exists exactly for the entries that a full backup and segments reach', async () => {
   const fulls = fc.array(fc.integer({ min: 1, max: 25 }), { maxLength: 3 });
   const logs = fc.array(fc.tuple(fc.integer({ min: 1, max: 25 }), fc.nat(4)), { maxLength: 12 });
   const property = fc.property(fulls, logs, (indexes, runs) => {
@@ -119,7 +119,7 @@ test('a plan exists exactly for the entries that a full backup and segments reac
       );
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 test('entries are missing unless a gap, a full backup or retention explains them', () => {

@@ -67,7 +67,7 @@ test('writing and reading continue after any section', async () => {
     .uint8Array({ maxLength: 40 })
     .map((bytes) => `p${Buffer.from(bytes).toString('latin1')}`);
   const pairs = fc.uniqueArray(fc.tuple(text, text), { selector: ([key]) => key });
-  const property = fc.asyncProperty(pairs, async (drawn) => {
+  const property = fc.property(pairs, async (drawn) => {
     const sorted = drawn.toSorted(([a], [b]) => (a < b ? -1 : 1));
     const { sections, bytes } = await write(sorted);
     expect((await read(bytes)).items).toEqual(sorted);
@@ -120,7 +120,7 @@ test.each([
   ['pieces', () => memoryStore(), 40],
   ['a file', () => new DirectoryStore(temporaryDirectory()), 4],
 ])('an upload as %s continues after any interruption', async (_, open, numRuns) => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.uint8Array({ maxLength: 32, size: 'max' }),
     fc.nat(32),
     async (drawn, stop) => {

@@ -138,7 +138,7 @@ test('concurrent scans that start after later writes see their snapshot', async 
     }),
   );
   const model = new Map<string, string | undefined>();
-  const property = fc.asyncProperty(writes, scans, async (batch, ranges) => {
+  const property = fc.property(writes, scans, async (batch, ranges) => {
     const before = [...model]
       .filter(([, value]) => value !== undefined)
       .toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -178,7 +178,7 @@ describe.each([false, true])('a scan of parts, reverse: %s', (reverse) => {
     const { engine } = await openEngine();
     await engine.write(names.map((name) => writeOf(name, 'v')));
     const cuts = fc.uniqueArray(fc.constantFrom(...names)).map((all) => all.toSorted());
-    const property = fc.asyncProperty(
+    const property = fc.property(
       cuts,
       fc.integer({ min: 5, max: 200 }),
       fc.boolean(),

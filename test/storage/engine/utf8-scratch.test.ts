@@ -11,12 +11,12 @@ function encode(numbers: readonly number[]): Buffer {
 
 const utf8Of = (numbers: readonly number[]): Buffer => Buffer.from(String.fromCharCode(...numbers));
 
-test('encodes each byte as the UTF-8 of its code point', () => {
+test('encodes each byte as the UTF-8 of its code point', async () => {
   const byte = fc.oneof({ arbitrary: fc.nat(127), weight: 9 }, fc.nat(255));
   const property = fc.property(fc.array(byte, { maxLength: 40, size: 'max' }), (numbers) => {
     expect(encode(numbers)).toEqual(utf8Of(numbers));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
 test.each([0x7f, 0x80, 0xff])('fits the longest input when every byte is %i', (byte) => {

@@ -113,12 +113,12 @@ function plain(part: unknown): unknown {
 }
 
 describe('a command', () => {
-  test('round-trips', () => {
+  test('round-trips', async () => {
     const property = fc.property(command, (made) => {
       const encoded = encodeCommand(made);
       expect(plain(decodeCommand(encoded))).toEqual(plain(made));
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
   test.each<Command>([

@@ -36,8 +36,8 @@ test.each([
   expect(digestOf((digest) => digest.addBytes(bytes))).toBe(value);
 });
 
-test('changes if any byte of any text changes', () => {
-  fc.assert(
+test('changes if any byte of any text changes', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 300 }),
       fc.nat(),
@@ -68,8 +68,8 @@ test('distinguishes inputs with the same concatenation', () => {
   expect(new Set(all).size).toBe(all.length);
 });
 
-test('is the same for bytes and their latin1 text', () => {
-  fc.assert(
+test('is the same for bytes and their latin1 text', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii', maxLength: 40 }), (text) => {
       expect(digestOf((digest) => digest.addBytes(bytesOfText(text)))).toBe(textDigest(text));
     }),

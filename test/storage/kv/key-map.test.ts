@@ -3,10 +3,10 @@ import { expect, test } from 'vitest';
 import { KeyMap } from '../../../storage/kv/key-map.ts';
 import { hashOf } from '../../../storage/kv/memtable/key-slots.ts';
 
-test('it agrees with a Map while it grows and shrinks', () => {
+test('it agrees with a Map while it grows and shrinks', async () => {
   const keys = Array.from({ length: 200 }, (_, at) => `key ${at}`);
   const change = fc.tuple(fc.constantFrom(...keys), fc.option(fc.nat(), { freq: 3 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { size: 'large' }), (changes) => {
       const [map, model] = [new KeyMap<number>(), new Map<string, number>()];
       for (const [key, value] of changes) {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MapFork } from '../../../storage/kv/map-fork.ts';
 
-it('behaves like a copy, and leaves the original as it is', () => {
+it('behaves like a copy, and leaves the original as it is', async () => {
   const change = fc.tuple(fc.constantFrom('set', 'delete', 'mutate', 'clear'), fc.nat(5));
   const property = fc.property(fc.array(fc.nat(5)), fc.array(change), (keys, changes) => {
     const original = new Map(keys.map((key) => [key, [key]]));
@@ -20,5 +20,5 @@ it('behaves like a copy, and leaves the original as it is', () => {
     expect([...fork.values()]).toHaveLength(copy.size);
     expect(original).toEqual(before);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

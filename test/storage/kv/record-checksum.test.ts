@@ -12,7 +12,7 @@ function stored([key, value]: readonly [string, string]): [string, string] {
   return [key, withEnvelope({ kind: 'put', key, value }).value];
 }
 
-test('the envelope has the CRC-32 of key and value, given as strings or in a buffer', () => {
+test('the envelope has the CRC-32 of key and value, given as strings or in a buffer', async () => {
   const property = fc.property(latin1(1), latin1(0), (key, value) => {
     const bytes = Buffer.from(`..${key}${value}`, 'latin1');
     const [, text] = stored([key, value]);
@@ -22,10 +22,10 @@ test('the envelope has the CRC-32 of key and value, given as strings or in a buf
       withEnvelope(new PutOfBytes(sourceOf(bytes), 2, 2 + key.length, bytes.length)).value,
     ).toBe(text);
   });
-  fc.assert(property, { seed: 5 });
+  await fc.assert(property, { seed: 5 });
 });
 
-test('a single bit flip in any key, envelope or value is detected', () => {
+test('a single bit flip in any key, envelope or value is detected', async () => {
   const property = fc.property(
     records,
     fc.nat(),
@@ -46,7 +46,7 @@ test('a single bit flip in any key, envelope or value is detected', () => {
       expect(areIntact(pairs)).toBe(false);
     },
   );
-  fc.assert(property, { seed: 5, numRuns: 1000 });
+  await fc.assert(property, { seed: 5, numRuns: 1000 });
 });
 
 test('a value that is under another key, lacks an envelope or is truncated is detected', () => {

@@ -4,9 +4,9 @@ import { pageAfter, partitionPoint } from '../../../storage/kv/search.ts';
 
 const keyOf = (key: string): string => key;
 
-test('pageAfter returns pages that concatenate to the sorted input', () => {
+test('pageAfter returns pages that concatenate to the sorted input', async () => {
   const keys = fc.uniqueArray(fc.string({ unit: fc.constantFrom('0', '1', 'f'), minLength: 1 }));
-  fc.assert(
+  await fc.assert(
     fc.property(keys, fc.integer({ min: 1, max: 5 }), (items, countMax) => {
       const pages: string[] = [];
       for (;;) {
@@ -40,8 +40,8 @@ test.each(['rising', 'falling', 'mixed'])(
   },
 );
 
-test('partitionPoint agrees with a linear search', () => {
-  fc.assert(
+test('partitionPoint agrees with a linear search', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20)), fc.nat(21), (numbers, least) => {
       const sorted = numbers.toSorted((a, b) => a - b);
       const found = sorted.findIndex((number) => number >= least);

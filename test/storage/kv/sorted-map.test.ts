@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SortedMap } from '../../../storage/kv/sorted-map.ts';
 
-test('every version agrees with a sorted copy of a Map', () => {
+test('every version agrees with a sorted copy of a Map', async () => {
   const change = fc.tuple(fc.nat(40), fc.option(fc.nat(), { nil: undefined, freq: 3 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { size: 'medium' }), fc.nat(40), (changes, after) => {
       let map = new SortedMap<number, number>();
       const model = new Map<number, number | undefined>();

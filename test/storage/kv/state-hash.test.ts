@@ -66,12 +66,12 @@ describe('the chain', () => {
     expect(new Set([plain, ...variants]).size).toBe(variants.length + 1);
   });
 
-  test('never reconverges after one byte of one write differs', () => {
+  test('never reconverges after one byte of one write differs', async () => {
     const records = fc.array(fc.string({ minLength: 1, unit: 'binary-ascii' }), {
       minLength: 1,
       maxLength: 10,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(records, fc.nat(), fc.nat(), (texts, which, where) => {
         const at = which % texts.length;
         const hash = new StateHash(start, emptyHash);
@@ -212,7 +212,7 @@ async function copyOf(
 
 test('replicas of one log have the same chain despite different checkpoints, restarts and snapshots (H-1)', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(command, { minLength: 1, maxLength: 40 }),
       fc.array(fc.record({ count: fc.integer({ min: 1, max: 9 }), event: interruption }), {
         minLength: 1,

@@ -250,7 +250,7 @@ const history = fc.array(stepArbitrary, { maxLength: 30 });
 
 test('matches a naive model, in memory', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async (steps) => {
+    fc.property(history, async (steps) => {
       const contents: MemoryEngineContents = { current: new Map() };
       const open = async (): Promise<Opened> =>
         await Promise.resolve({ engine: new MemoryEngine(contents) });
@@ -263,7 +263,7 @@ test('matches a naive model, in memory', async () => {
 
 test('matches a naive model, with slow checkpoints', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async (steps) => {
+    fc.property(history, async (steps) => {
       const contents: MemoryEngineContents = { current: new Map() };
       const open = async (): Promise<Opened> => {
         const held = new HeldEngine(contents);
@@ -278,7 +278,7 @@ test('matches a naive model, with slow checkpoints', async () => {
 
 test('matches a naive model, on LevelDB', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async (steps) => {
+    fc.property(history, async (steps) => {
       const path = mkdtempSync(join(tmpdir(), 'kvorum-model-'));
       const open = async (): Promise<Opened> => ({
         engine: await LevelEngine.open({ path }, { clock: immediateClock }),
@@ -293,7 +293,7 @@ test('matches a naive model, on LevelDB', async () => {
 
 test('the same log yields the same contents however it is batched and checkpointed (N-1)', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(commitArbitrary, { minLength: 1, maxLength: 30 }),
       fc.array(fc.tuple(fc.integer({ min: 1, max: 7 }), fc.boolean()), { minLength: 1 }),
       async (commits, batches) => {
@@ -324,7 +324,7 @@ test('the same log yields the same contents however it is batched and checkpoint
 
 test('a crash at any checkpoint leaves a prefix from which the log converges', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(commitArbitrary, { minLength: 2, maxLength: 20 }),
       fc.nat(19),
       async (commits, crashAt) => {

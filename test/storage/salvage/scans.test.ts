@@ -23,7 +23,7 @@ const damagedCopies = (bytes: Buffer) =>
       return isCut ? copy.subarray(0, at) : copy;
     });
 
-test('a damaged table yields each record, or a lost range with its key', () => {
+test('a damaged table yields each record, or a lost range with its key', async () => {
   const table = golden('state-5-migrating/0000000000000001/000005.ldb');
   const file = { path: '', readSync: (at, length) => table.subarray(at, at + length) };
   const records = [];
@@ -33,7 +33,7 @@ test('a damaged table yields each record, or a lost range with its key', () => {
       records.push(cursor.decode());
   const texts = new Set(records.map(textOf));
   const isProven = (record) => texts.has(textOf(record));
-  fc.assert(
+  await fc.assert(
     fc.property(damagedCopies(table), (bytes) => {
       const losses = new Losses();
       const bounds = [records[0].key, records.at(-1).key];
@@ -61,12 +61,12 @@ test('the damaged newest version of a key stays ahead of its intact older versio
   expect([...found]).toMatchObject([{ sequence: 2, isUnproven: true }, { sequence: 1 }]);
 });
 
-test('a damaged log of LevelDB yields a prefix of its writes up to the first hole, and invents none', () => {
+test('a damaged log of LevelDB yields a prefix of its writes up to the first hole, and invents none', async () => {
   const log = golden('state-5-values/0000000000000001/000003.log');
   const writes = writesOf([...new BatchScan(0, () => true).read(log)]);
   const known = new Set(writes);
   expect(known.size).toBeGreaterThan(10);
-  fc.assert(
+  await fc.assert(
     fc.property(damagedCopies(log), (bytes) => {
       const parts = [...new BatchScan(0, (record) => known.has(textOf(record))).read(bytes)];
       const hole = parts.findIndex(({ kind }) => kind === 'hole');

@@ -83,7 +83,7 @@ describe('an entry index', () => {
     }).toThrow('before the first entry');
   });
 
-  test('agrees with a plain list under any sequence of appends and truncations', () => {
+  test('agrees with a plain list under any sequence of appends and truncations', async () => {
     const step = fc.oneof(
       fc.record({ term: fc.nat(3), segment: fc.nat(2), offset: fc.nat(1000) }),
       fc.record({ truncateAt: fc.nat(30) }),
@@ -106,6 +106,6 @@ describe('an entry index', () => {
         expect(index.getPlace(3 + at)).toEqual({ segment, offset, length: 1 });
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });

@@ -36,28 +36,23 @@ test('a file has the stored format', async () => {
 test('a crash in any operation keeps the reported entries, and the spool continues', async () => {
   const crashes = fc.constantFrom('process crash', 'power loss');
   await fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 1, max: 12 }),
-      crashes,
-      fc.nat(),
-      async (nth, crash, seed) => {
-        const { disk, spool } = await openFilled();
-        disk.crashAtNth(nth);
-        await expect(fill(spool, 60)).rejects.toThrow(SimulatedCrash);
-        disk.crash(crash, seed);
-        const { spool: reopened } = await openSpool(disk);
-        expect(reopened.range.last).toBeGreaterThanOrEqual(spool.range.last);
-        await fill(reopened, 60);
-        expect(await readAll(reopened)).toEqual(entriesOf(10, 60));
-      },
-    ),
+    fc.property(fc.integer({ min: 1, max: 12 }), crashes, fc.nat(), async (nth, crash, seed) => {
+      const { disk, spool } = await openFilled();
+      disk.crashAtNth(nth);
+      await expect(fill(spool, 60)).rejects.toThrow(SimulatedCrash);
+      disk.crash(crash, seed);
+      const { spool: reopened } = await openSpool(disk);
+      expect(reopened.range.last).toBeGreaterThanOrEqual(spool.range.last);
+      await fill(reopened, 60);
+      expect(await readAll(reopened)).toEqual(entriesOf(10, 60));
+    }),
     { numRuns: 15 },
   );
 });
 
 test('any flipped bit is found', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.nat(), async (bit) => {
+    fc.property(fc.nat(), async (bit) => {
       const { disk, spool } = await openFilled();
       const [path] = disk.paths();
       disk.flipBit(path, bit % (8 * disk.contents(path).length));

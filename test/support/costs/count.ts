@@ -63,7 +63,7 @@ async function bundle(folder: string, entry: string, external: string[] = []): P
     write: false,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     external,
     supported: { 'dynamic-import': false },

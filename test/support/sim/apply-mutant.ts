@@ -121,7 +121,7 @@ export async function loadSimMutant(
     packages: 'external',
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     plugins: [
       {

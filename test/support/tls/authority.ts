@@ -57,7 +57,7 @@ export class Authority {
       extensions: oids.length === 0 ? [] : [new x509.ExtendedKeyUsageExtension(oids)],
     });
     const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' });
-    return { cert: `${certificate.toString('pem')}\n`, key: key.toString() };
+    return { cert: `${certificate.toString('pem')}\n`, key };
   }
 }
 

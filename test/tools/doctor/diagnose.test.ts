@@ -160,8 +160,8 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   [
     'an old Node.js',
     cluster()
-      .setDetails('n1', { runtimeVersion: '24.0.0' })
-      .setDetails('n2', { runtimeVersion: '20.20.2' }),
+      .setDetails('n1', { runtimeVersion: '26.0.0' })
+      .setDetails('n2', { runtimeVersion: '24.0.0' }),
     'note SLOW_RUNTIME n2',
   ],
   ['a rolling restart', cluster().setDetails('n2', elections(4, 60_000))],
@@ -415,9 +415,9 @@ test('the jump of the indexes at a restore is not lag', async () => {
   );
 });
 
-test('a word in a command reaches the program unchanged', () => {
+test('a word in a command reaches the program unchanged', async () => {
   const word = fc.string({ unit: fc.constantFrom(...`a '"$\`\\;*~#\n`.split('')) });
-  const words = fc.sample(word, { numRuns: 200, seed: 1 });
+  const words = await fc.sample(word, { numRuns: 200, seed: 1 });
   const printed = execFileSync('sh', ['-c', `printf '%s\\0' ${words.map(shellWord).join(' ')}`]);
   expect(printed.toString().split('\0').slice(0, -1)).toEqual(words);
 });

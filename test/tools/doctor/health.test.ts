@@ -59,7 +59,7 @@ test.each([
 
 const optional = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
 
-test('any health, or none, survives the wire', () => {
+test('any health, or none, survives the wire', async () => {
   const voter = fc.record({
     id: fc.constant(idOf('n2')),
     impairment: fc.constantFrom(...impairments),
@@ -79,7 +79,7 @@ test('any health, or none, survives the wire', () => {
       fc.record({ impaired: fc.array(voter), toleratedFailures: fc.integer({ min: -4, max: 3 }) }),
     ),
   });
-  for (const health of fc.sample(optional(anyHealth), { numRuns: 200, seed: 1 })) {
+  for (const health of await fc.sample(optional(anyHealth), { numRuns: 200, seed: 1 })) {
     const status = sampleStatus('n1', health && { health });
     expect(decodeStatusResponse(encodeStatus(status)).health).toEqual(health);
   }

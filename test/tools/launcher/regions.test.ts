@@ -42,8 +42,8 @@ test('the election timeout grows with the longest round trip', () => {
   }
 });
 
-test('nodes are spread evenly, and the first regions get the remainder', () => {
-  fc.assert(
+test('nodes are spread evenly, and the first regions get the remainder', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(6), (count, more) => {
       const regions = Array.from({ length: count }, (_, at) => `r${at}`);
       const spread = spreadNodes(regions, count + more);

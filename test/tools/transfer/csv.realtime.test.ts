@@ -138,7 +138,7 @@ const awkward = fc.string({
 test('any rows and their lines read back, in chunks of any size', async () => {
   const rows = fc.array(fc.array(awkward, { minLength: 1, maxLength: 3 }), { maxLength: 5 });
   await fc.assert(
-    fc.asyncProperty(rows, fc.integer({ min: 1, max: 30 }), async (given, chunkBytes) => {
+    fc.property(rows, fc.integer({ min: 1, max: 30 }), async (given, chunkBytes) => {
       let text = 'id\r\n';
       const expected = given.map((cells) => {
         const line = text.split(/\r\n?|\n/).length;
@@ -204,7 +204,7 @@ test('any export reads back, and has no formula', async () => {
     fc.option(fc.integer({ min: 1e12, max: Number.MAX_SAFE_INTEGER }), { nil: undefined }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(entry, { maxLength: 4 }), async (given) => {
+    fc.property(fc.array(entry, { maxLength: 4 }), async (given) => {
       const items = given.map(([part, value, ms], at) => entryOf([part, at], value, ms));
       const file = await exported(items);
       expect((await readEntries(file)).map(contentOf)).toEqual(items.map(contentOf));

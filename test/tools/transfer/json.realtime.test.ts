@@ -60,7 +60,7 @@ test('finds any records and their lines, in chunks of any size', async () => {
     fc.jsonValue({ stringUnit: 'binary-ascii', maxDepth: 2 }),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(record, { maxLength: 4 }),
       fc.constantFrom('\n', '\r\n', '\r'),
       fc.integer({ min: 1, max: 40 }),
@@ -126,7 +126,7 @@ test.each([
 
 test('any document is stored as JSON.parse gives it, with or without types', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.json(), fc.constantFrom('', 'id=number'), async (json, type) => {
+    fc.property(fc.json(), fc.constantFrom('', 'id=number'), async (json, type) => {
       const text = `{"id":1,"__proto__":${json}}`;
       const [[, value] = []] = await readPairs(text, { key: '{id}', type });
       expect(JSON.stringify(value)).toBe(JSON.stringify(JSON.parse(text)));

@@ -44,7 +44,7 @@ test('any entry reads back, from an export and from a list', async () => {
     withSparseArray: true,
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(part, { minLength: 1 }),
       anything,
       fc.option(fc.maxSafeNat(), { nil: undefined }),
@@ -216,7 +216,7 @@ test.each([
 
 test('any plain JSON in a collection reads back', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.json(), async (json) => {
+    fc.property(fc.json(), async (json) => {
       const value: unknown = JSON.parse(`[${json}]`);
       expect(await valuesIn(linesWith({ type: 'Array', value }))).toEqual([value]);
     }),

@@ -10,8 +10,8 @@ import { describeUpgrade, hasDiverged, hasSlowDisk, lagOf } from '../health.ts';
 
 /** A fifth of the default election timeout. */
 const fsyncP99MsMax = 100;
-/** From this version on, Node.js enables Maglev, the compiler that optimizes code soon after a start. */
-const fastRuntimeMin = 24;
+/** Kvorum is tested and tuned on this version. */
+const runtimeMin = 26;
 
 type Responding = MemberView & { readonly status: NodeStatus };
 type NodeCheck = (member: Responding, view: ClusterView) => Omit<Finding, 'nodes'> | undefined;
@@ -234,10 +234,10 @@ export function checkVersions(view: ClusterView): readonly Finding[] {
   }));
 }
 
-/** Only a note, because these runtimes are supported, and scripts act on the exit code of a warning. */
+/** Only a note, because scripts act on the exit code of a warning. */
 export function checkRuntimes(view: ClusterView): readonly Finding[] {
   const slow = responding(view).filter(
-    ({ status }) => Number(status.details?.runtimeVersion?.split('.')[0]) < fastRuntimeMin,
+    ({ status }) => Number(status.details?.runtimeVersion?.split('.')[0]) < runtimeMin,
   );
   if (slow.length === 0) return [];
   const versions = new Set(slow.map(({ status }) => status.details?.runtimeVersion));
@@ -246,8 +246,8 @@ export function checkRuntimes(view: ClusterView): readonly Finding[] {
       code: 'SLOW_RUNTIME',
       severity: 'note',
       nodes: slow.map(({ name }) => name),
-      problem: `Node.js ${[...versions].join(' or ')} on ${namesOf(slow)} is slow in the first seconds after a start`,
-      remedy: `Install Kvorum's archive, which includes a current Node.js, or use Node.js ${fastRuntimeMin} or later.`,
+      problem: `Node.js ${[...versions].join(' or ')} on ${namesOf(slow)} is too old: Kvorum is tested and tuned on Node.js ${runtimeMin}`,
+      remedy: `Install Kvorum's archive, which includes a current Node.js, or use Node.js ${runtimeMin} or later.`,
       command: null,
       runbook: 'a-slow-runtime',
     },

@@ -3,6 +3,7 @@ import { types } from 'node:util';
 import { valueBytesMax } from '../../../api/index.ts';
 import { deserialize, NodeBuffer } from '../../../api/values/index.ts';
 import type { KeyPart, Value } from '../../../api/model/index.ts';
+import { isError } from '../../../base/realms.ts';
 import { asBuffer } from '../item.ts';
 import { valueFromTyped } from './typed-reader.ts';
 
@@ -92,7 +93,7 @@ class Writer {
         `"${Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString()}"`,
       );
     }
-    if (types.isNativeError(value) && !(value instanceof DOMException)) {
+    if (isError(value) && !(value instanceof DOMException)) {
       const text = JSON.stringify({ message: value.message, stack: value.stack }).slice(0, -1);
       return typed(
         value.name,

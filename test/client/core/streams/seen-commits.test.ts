@@ -24,7 +24,7 @@ async function boundOf(cluster: FakeCluster, client: KvorumClient, options = {})
   return cluster.calls.findLast(({ method }) => method === 'Get')?.atLeast;
 }
 
-test('the client keeps the highest of any versionstamps, as a node reads them', () => {
+test('the client keeps the highest of any versionstamps, as a node reads them', async () => {
   const position = fc.tuple(fc.integer({ min: 1, max: 2 ** 48 }), fc.nat(65_535));
   const property = fc.property(fc.array(position, { minLength: 1 }), (positions) => {
     const seen = new SeenCommits(new ManualClock(), true);
@@ -34,7 +34,7 @@ test('the client keeps the highest of any versionstamps, as a node reads them', 
     const atLeast = Math.max(...positions.map(([index]) => index));
     expect(readingAtLeast(seen.versionstamp)).toMatchObject({ atLeast });
   });
-  fc.assert(property, { seed: 44 });
+  await fc.assert(property, { seed: 44 });
 });
 
 test.each<[string, number | undefined, number, (client: KvorumClient) => Promise<unknown>]>([

@@ -54,7 +54,7 @@ test.each([
   expect(parseGoal(text, now)).toHaveProperty('problem', expect.stringContaining(problem));
 });
 
-test('any text is refused or gives a time that can be printed', () => {
+test('any text is refused or gives a time that can be printed', async () => {
   const pieces = fc.constantFrom(
     '2030',
     '-',
@@ -69,7 +69,7 @@ test('any text is refused or gives a time that can be printed', () => {
     'pm',
     '.',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces), (parts) => {
       const goal = parseGoal(parts.join(''), now);
       const time = 'value' in goal && goal.value.kind === 'time' ? goal.value.time : 0;

@@ -274,8 +274,8 @@ const anyCluster: fc.Arbitrary<Membership> = fc.nat(100_000).map((seed) => {
 });
 
 describe('after any changes', () => {
-  it('the membership survives an encoding round trip', () => {
-    fc.assert(
+  it('the membership survives an encoding round trip', async () => {
+    await fc.assert(
       fc.property(anyCluster, (membership) => {
         expect(decodeMembership(encodeMembership(membership))).toEqual(membership);
       }),

@@ -127,11 +127,11 @@ it.each<[MembershipChange, string]>([
   });
 });
 
-it('any regions survive encoding', () => {
+it('any regions survive encoding', async () => {
   const name = fc.stringMatching(/^[a-z0-9-]{1,63}$/);
   const location = fc.record({ region: name, zone: name }, { requiredKeys: [] });
   const regions = fc.uniqueArray(name, { minLength: 1, maxLength: 32 });
-  fc.assert(
+  await fc.assert(
     fc.property(location, location, regions, (first, second, list) => {
       const membership = {
         ...cluster(1, [first, { ...second, ...replica }]),

@@ -150,8 +150,8 @@ function appendOnWire(entries: wire.IEntry[], rest: wire.IAppend = {}) {
 
 describe('messages', () => {
   for (const [kind, arbitrary] of Object.entries(messages)) {
-    test(`${kind} round-trips`, () => {
-      fc.assert(
+    test(`${kind} round-trips`, async () => {
+      await fc.assert(
         fc.property(arbitrary, (message) => {
           const bytes = encodeExchangeMessages([wrap(message)]);
           const content = decodeExchange(bytes, route);
@@ -172,8 +172,8 @@ describe('messages', () => {
     expect(content).not.toMatch(/clockSkewMs|wall/);
   });
 
-  test('several messages keep their order', () => {
-    fc.assert(
+  test('several messages keep their order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(...Object.values(messages)), { maxLength: 8 }), (list) => {
         const envelopes = list.map(wrap);
         const content = decodeExchange(encodeExchangeMessages(envelopes), route);
@@ -244,7 +244,7 @@ describe('malformed input is refused with a typed error', () => {
     expect(() => decodeExchange(appendOnWire([]), undefined)).toThrow(PeerProtocolError);
   });
 
-  test('random and corrupted bytes either decode or throw PeerProtocolError', () => {
+  test('random and corrupted bytes either decode or throw PeerProtocolError', async () => {
     const good = appendOnWire([entry]);
     const damaged = fc
       .tuple(fc.nat(good.length - 1), fc.nat(255))
@@ -253,7 +253,7 @@ describe('malformed input is refused with a typed error', () => {
       const thrown = thrownBy(() => decodeExchange(bytes, route));
       return thrown === undefined || thrown instanceof PeerProtocolError;
     });
-    expect(fc.check(isFine, { numRuns: 1000 }).failed).toBe(false);
+    await expect(fc.assert(isFine, { numRuns: 1000 })).resolves.toBeUndefined();
   });
 });
 

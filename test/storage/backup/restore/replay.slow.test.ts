@@ -182,7 +182,7 @@ test('damage leaves no data directory', async () => {
   const directory = join(root, 'new');
   const deps = { disk: new NodeDisk(), clock };
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...damagedCopies()), async (objects) => {
+    fc.property(fc.constantFrom(...damagedCopies()), async (objects) => {
       const build = async (path: string) =>
         await restore(objects, at(5), await openEngines(path, deps));
       await expect(seedDataDirectory({ directory, build }, deps)).rejects.toMatchObject({

@@ -61,7 +61,7 @@ async function writeFiles(written) {
 
 test('the cursors read back every write from the log and the table that LevelDB wrote', async () => {
   await fc.assert(
-    fc.asyncProperty(batches, async (written) => {
+    fc.property(batches, async (written) => {
       const { log, table } = await writeFiles(written);
       const writes = written.flat().map(({ key, value }, at) => ({ key, value, sequence: at + 1 }));
 
@@ -88,9 +88,9 @@ test('the cursors read back every write from the log and the table that LevelDB 
   );
 });
 
-test('from any place in any bytes, the block cursor moves forward within the bytes, and notices disorder', () => {
+test('from any place in any bytes, the block cursor moves forward within the bytes, and notices disorder', async () => {
   let descents = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(noise, fc.boolean(), (bytes, isWhole) => {
       const cursor = new BlockCursor(12).open(bytes, isWhole ? undefined : bytes.length);
       let previous = Buffer.of();
@@ -113,9 +113,9 @@ test('from any place in any bytes, the block cursor moves forward within the byt
   expect(descents).toBeGreaterThan(20);
 });
 
-test('from any place in any bytes, the batch cursor moves forward within the bytes', () => {
+test('from any place in any bytes, the batch cursor moves forward within the bytes', async () => {
   let count = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(noise, fc.constantFrom(8, Infinity), (bytes, keyBytesMax) => {
       const cursor = new BatchCursor(bytes, keyBytesMax);
       for (let at = 0; at <= bytes.length; at += 1) {

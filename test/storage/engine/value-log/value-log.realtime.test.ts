@@ -63,10 +63,10 @@ const contents = [
   ['f', 'small'],
 ];
 
-test('a pointer names its place', () => {
+test('a pointer names its place', async () => {
   const field = fc.nat({ max: 2 ** 32 - 1 });
   const places = fc.record({ file: field, position: field, length: field });
-  fc.assert(
+  await fc.assert(
     fc.property(places, (place) => {
       expect(placeOf(pointerTo(place))).toEqual({ ...place });
     }),

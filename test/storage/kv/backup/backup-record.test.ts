@@ -31,8 +31,8 @@ const anyProgress = fc.record({
   problem: optional(fc.record({ message: text, sinceMs: count })),
 });
 
-test('the commands and the record decode to what was encoded', () => {
-  fc.assert(
+test('the commands and the record decode to what was encoded', async () => {
+  await fc.assert(
     fc.property(anySetting, anyProgress, count.map(asLogIndex), (setting, progress, setAt) => {
       const commands: Command[] = [
         { kind: 'setBackup', setting },

@@ -33,8 +33,8 @@ async function afterGrace(driven: DrivenMachine) {
   return await driven.storedKeys('b');
 }
 
-test('the header is a value that V8 reads', () => {
-  fc.assert(
+test('the header is a value that V8 reads', async () => {
+  await fc.assert(
     fc.property(fc.nat(uploadedBlob.chunksMax * uploadedBlob.chunkBytesMax), (bytes) => {
       expect(deserialize(encodeBlobHeader(bytes))).toEqual({ blob: 2, bytes });
     }),

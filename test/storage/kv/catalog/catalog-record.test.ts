@@ -35,7 +35,7 @@ const token = fc.record({
 });
 
 describe('a catalog record', () => {
-  test('round-trips as ASCII', () => {
+  test('round-trips as ASCII', async () => {
     const property = fc.property(database, token, fc.maxSafeNat(), (made, other, newest) => {
       const texts = [encodeDatabase(made), encodeToken(other), encodeCounter(newest)] as const;
       for (const text of texts) expect(text).toMatch(/^[\x20-\x7e]*$/);
@@ -43,7 +43,7 @@ describe('a catalog record', () => {
       expect(decodeToken(tokenKey(other.id), texts[1])).toEqual(other);
       expect(decodeCounter(texts[2])).toBe(newest);
     });
-    fc.assert(property, { seed: 4, numRuns: 200 });
+    await fc.assert(property, { seed: 4, numRuns: 200 });
   });
 
   const uuid = '01234567-89ab-4cde-8f01-23456789abcd';

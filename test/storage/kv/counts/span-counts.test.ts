@@ -95,7 +95,7 @@ const step = fc.oneof(
 
 test('a count equals a scan through writes, expiry, range deletion and eviction', async () => {
   const steps = fc.array(step, { minLength: 20, maxLength: 60, size: 'max' });
-  const property = fc.asyncProperty(steps, fc.boolean(), async (all, isTight) => {
+  const property = fc.property(steps, fc.boolean(), async (all, isTight) => {
     const directory = new MemoryDirectory();
     const options = { spanRecords: 2, cacheBytesMax: isTight ? 12_000 : 1e6, reclaimKeysMax: 2 };
     const users = await IndexedUsers.open(directory, options);

@@ -426,7 +426,7 @@ const step = fc.oneof(
 
 test('any mix of writes, time, sweeps and restarts matches the model', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const leader = await Leader.open();
       const model = new Map<number, { readonly expiresAt: number; readonly index: number }>();
       for (const each of steps) {

@@ -57,7 +57,7 @@ test.each(golden)('golden: %s', (_, value, field, parts?: string) => {
   expect(read(value, field)).toBe(parts ?? unreadable);
 });
 
-test('a field is what V8 reads and a client encodes', () => {
+test('a field is what V8 reads and a client encodes', async () => {
   const reached = new Set<string>();
   const agrees = fc.property(wellFormed, (value) => {
     const original: unknown = deserialize(value.bytes);
@@ -65,11 +65,11 @@ test('a field is what V8 reads and a client encodes', () => {
     expect(found).toEqual(paths.map((field) => expected(original, field)));
     for (const [at, field] of paths.entries()) if (found[at] !== '') reached.add(field);
   });
-  fc.assert(agrees, { seed: 1, numRuns: 400 });
+  await fc.assert(agrees, { seed: 1, numRuns: 400 });
   expect(paths.filter((field) => !reached.has(field))).toEqual(['.', 'a', '[].length']);
 });
 
-test('any string is encoded as a client does', () => {
+test('any string is encoded as a client does', async () => {
   const edges = fc.constantFrom(
     0,
     0x7f,
@@ -82,7 +82,7 @@ test('any string is encoded as a client does', () => {
     0xdf_ff,
     0xff_ff,
   );
-  for (const units of fc.sample(fc.array(fc.oneof(edges, fc.nat(0xff_ff))), {
+  for (const units of await fc.sample(fc.array(fc.oneof(edges, fc.nat(0xff_ff))), {
     seed: 2,
     numRuns: 500,
   })) {
@@ -91,12 +91,12 @@ test('any string is encoded as a client does', () => {
   }
 });
 
-test('the outcome for an index does not depend on the others, even for a damaged value', () => {
+test('the outcome for an index does not depend on the others, even for a damaged value', async () => {
   const all = paths.map((field) => ({ fields: [field] }));
   const agrees = fc.property(damaged, (value) => {
     expect(readFields(value, all)).toEqual(all.flatMap((one) => readFields(value, [one])));
   });
-  fc.assert(agrees, { seed: 3, numRuns: 200 });
+  await fc.assert(agrees, { seed: 3, numRuns: 200 });
 });
 
 test('every truncation is refused', () => {

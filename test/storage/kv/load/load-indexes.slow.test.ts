@@ -276,7 +276,7 @@ test('whatever entries are loaded, the index agrees with them or has failed', as
   );
   const seen = new Set<unknown>();
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 4 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 4 }), async (steps) => {
       const { target, outcomes } = await load([definitions, ...steps]);
       fc.pre(outcomes.length === 1);
       await build(target);

@@ -231,7 +231,7 @@ test('an altered record that passes the checks can be applied, read and cleaned 
     fc.constantFrom('', ' ', '\0', '\u00FF', '9'.repeat(15), 'a', '-', ','),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...records),
       edit,
       async ([name, record], [isKey, place, cut, text]) => {

@@ -40,7 +40,7 @@ test('clear drops all writes but leaves previously returned keys intact', () => 
   expect([keys, all.keys]).toEqual([['a'], ['b']]);
 });
 
-test('addValue writes the same bytes as add with the encoded record', () => {
+test('addValue writes the same bytes as add with the encoded record', async () => {
   const set = fc.record({
     key: fc.uint8Array({ maxLength: 40 }),
     value: fc.record({
@@ -60,5 +60,5 @@ test('addValue writes the same bytes as add with the encoded record', () => {
     expect(read(all)).toEqual(expected);
     expect(all.keys).toEqual(expected.map(([key]) => key));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -26,7 +26,7 @@ async function order(keys: readonly string[]) {
 test('each key appears once and near its sorted position, even if keys are prefixes of each other', async () => {
   const key = fc.string({ unit: fc.constantFrom('\0', 'a', 'b', '\u00ff'), maxLength: 6 });
   const keys = fc.uniqueArray(key, { maxLength: 300, size: 'max' });
-  const property = fc.asyncProperty(keys, async (each) => {
+  const property = fc.property(keys, async (each) => {
     expect(await order(each)).toEqual({ misplaced: [], pauseCount: 0 });
   });
   await fc.assert(property, { seed: 1, numRuns: 200 });

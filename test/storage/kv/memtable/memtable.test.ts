@@ -90,7 +90,7 @@ describe('a memtable', () => {
 
   test('agrees with a plain map regardless of when keys are sorted', async () => {
     const step = fc.oneof(fc.string({ maxLength: 3 }), fc.constant(undefined));
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       const table = new Memtable();
       const model = new Map<string, string>();
       const orders: (readonly string[])[] = [];

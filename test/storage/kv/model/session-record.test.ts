@@ -34,7 +34,7 @@ const result: fc.Arbitrary<AtomicResult> = fc.oneof(
   fc.record({ kind: fc.constant('rejected' as const), message: fc.string({ unit: 'grapheme' }) }),
 );
 
-test('a session and its responses round-trip as ASCII', () => {
+test('a session and its responses round-trip as ASCII', async () => {
   const property = fc.property(
     fc.tuple(count, count, count, count),
     fc.array(fc.tuple(count, fc.record({ digest: fc.record({ high: half, low: half }), result })), {
@@ -62,7 +62,7 @@ test('a session and its responses round-trip as ASCII', () => {
       }
     },
   );
-  fc.assert(property, { seed: 3, numRuns: 200 });
+  await fc.assert(property, { seed: 3, numRuns: 200 });
 });
 
 test('a session of the default database is stored without a database number', () => {

@@ -56,8 +56,8 @@ describe('the numbers inside V8 values', () => {
     });
   }
 
-  test('round-trip, and Node deserializes them', () => {
-    fc.assert(
+  test('round-trip, and Node deserializes them', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.double(), fc.bigInt({ max: 2n ** 200n })), (value) => {
         const bytes = writeNumeric(value);
         expect(readNumeric(bytes)).toEqual({ kind: 'numeric', value });

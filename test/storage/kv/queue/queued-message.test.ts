@@ -8,7 +8,7 @@ import {
 
 const bytes = fc.uint8Array({ maxLength: 5 });
 
-test('a message round-trips as ASCII', () => {
+test('a message round-trips as ASCII', async () => {
   const message = fc.record({
     payload: bytes,
     keysIfUndelivered: fc.array(bytes, { maxLength: 3 }),
@@ -21,7 +21,7 @@ test('a message round-trips as ASCII', () => {
     const read = decodeQueuedMessage(text);
     expect(plain(read)).toEqual(plain(made));
   });
-  fc.assert(property, { seed: 5, numRuns: 300 });
+  await fc.assert(property, { seed: 5, numRuns: 300 });
 });
 
 test('no retry differs from a retry after 0 ms, and no key from an empty key', () => {

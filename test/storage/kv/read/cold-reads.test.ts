@@ -57,25 +57,20 @@ test('beyond the limit on bytes, one read at a time gets more', async () => {
 test('every read ends and releases its records, in any order of fetches', async () => {
   const keys = keysOf('key', 12);
   const stages = fc.array(fc.array(fc.constantFrom(...keys), { maxLength: 5 }), { maxLength: 3 });
-  const order = fc.infiniteStream(fc.nat());
-  const property = fc.asyncProperty(
-    fc.array(stages),
-    fc.nat(60),
-    order,
-    async (reads, bytes, draws) => {
-      const { engine, cold, read } = setUp(bytes);
-      let endedCount = 0;
-      for (const [at, each] of reads.entries())
-        void read(at % 3, ...each).then(() => (endedCount += 1));
-      do {
-        const later = engine.pending.splice(0);
-        engine.pending.push(...later.splice(draws.next().value % later.length, 1));
-        await engine.step();
-        engine.pending.push(...later);
-      } while (engine.pending.length > 0);
-      expect(endedCount).toBe(reads.length);
-      expect(keys.filter((key) => cold.find(key) !== undefined)).toEqual([]);
-    },
-  );
+  const order = fc.iterator(fc.nat());
+  const property = fc.property(fc.array(stages), fc.nat(60), order, async (reads, bytes, draws) => {
+    const { engine, cold, read } = setUp(bytes);
+    let endedCount = 0;
+    for (const [at, each] of reads.entries())
+      void read(at % 3, ...each).then(() => (endedCount += 1));
+    do {
+      const later = engine.pending.splice(0);
+      engine.pending.push(...later.splice(draws.next().value % later.length, 1));
+      await engine.step();
+      engine.pending.push(...later);
+    } while (engine.pending.length > 0);
+    expect(endedCount).toBe(reads.length);
+    expect(keys.filter((key) => cold.find(key) !== undefined)).toEqual([]);
+  });
   await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -144,76 +144,73 @@ const step = fc.record({
 });
 
 test('views, open scans and the state hash match a model through checkpoints, failures and crashes (D-7)', async () => {
-  const property = fc.asyncProperty(
-    fc.array(step, { minLength: 60, maxLength: 60 }),
-    async (steps) => {
-      let contents: MemoryEngineContents = { current: new Map() };
-      let engine = new HeldEngine(contents);
-      let machine = await openMachine(engine, immediateClock);
-      let writing: Promise<unknown> | undefined;
-      const log: Entry[] = [];
-      const model = new Map<number, number>();
-      const open = (reverse: boolean) => {
-        const [view, rows] = [machine.openView(), [...model].toSorted(([a], [b]) => a - b)];
-        return {
-          view,
-          rows,
-          scan: scanOf(view, reverse),
-          rest: reverse ? rows.toReversed() : [...rows],
-        };
+  const property = fc.property(fc.array(step, { minLength: 60, maxLength: 60 }), async (steps) => {
+    let contents: MemoryEngineContents = { current: new Map() };
+    let engine = new HeldEngine(contents);
+    let machine = await openMachine(engine, immediateClock);
+    let writing: Promise<unknown> | undefined;
+    const log: Entry[] = [];
+    const model = new Map<number, number>();
+    const open = (reverse: boolean) => {
+      const [view, rows] = [machine.openView(), [...model].toSorted(([a], [b]) => a - b)];
+      return {
+        view,
+        rows,
+        scan: scanOf(view, reverse),
+        rest: reverse ? rows.toReversed() : [...rows],
       };
-      let views: ReturnType<typeof open>[] = [];
-      const compare = async (reverse: boolean, count: number) => {
-        const fresh = open(reverse);
-        for (const { view, rows, scan, rest } of [fresh, ...views]) {
-          const wanted = (reverse ? rows.toReversed() : rows).slice(0, count);
-          expect((await list(view, reverse, count)).join(' ')).toBe(wanted.join(' '));
-          expect(await scan.next(3)).toEqual(rest.splice(0, 3));
-        }
-        fresh.view.close();
-      };
-      for (const [at, { kind, from, count, reverse }] of steps.entries()) {
-        if (kind === 'set' || kind === 'delete') {
-          const keys = numbers(from, Math.min(count, 80 - from));
-          const mutations = keys.map((key) => (kind === 'set' ? set(key, at) : remove(key)));
-          log.push(entryOf(log.length + 1, atomic({ mutations })));
-          machine.apply(log.slice(-1));
-          for (const key of keys) model.delete(key);
-          if (kind === 'set') for (const key of keys) model.set(key, at);
-        } else if (kind === 'view') {
-          if (views.length === 3) views.splice(at % 3, 1)[0]?.view.close();
-          views.push(open(reverse));
-        } else if (kind === 'list') {
-          await compare(reverse, count);
-        } else {
-          if (machine.durableIndex < log.length)
-            writing ??= machine.checkpoint().catch(() => undefined);
-          if (kind === 'freeze') continue;
-          if (writing !== undefined && kind !== 'crash') {
-            engine.release(kind === 'fail' ? new Error('the disk failed') : undefined);
-            await writing;
-          }
-          writing = undefined;
-          if (kind === 'write') continue;
-          contents = { current: contents.current };
-          engine = new HeldEngine(contents);
-          machine = await openMachine(engine, immediateClock);
-          machine.apply(log.slice(machine.lastApplied));
-          views = [];
-        }
+    };
+    let views: ReturnType<typeof open>[] = [];
+    const compare = async (reverse: boolean, count: number) => {
+      const fresh = open(reverse);
+      for (const { view, rows, scan, rest } of [fresh, ...views]) {
+        const wanted = (reverse ? rows.toReversed() : rows).slice(0, count);
+        expect((await list(view, reverse, count)).join(' ')).toBe(wanted.join(' '));
+        expect(await scan.next(3)).toEqual(rest.splice(0, 3));
       }
-      const unbroken = await openMachine(new MemoryEngine(), immediateClock);
-      unbroken.apply(log);
-      const last = entryOf(log.length + 1, atomic({ mutations: [remove(99)] }));
-      for (const each of [machine, unbroken]) each.apply([last]);
-      expect(machine.hashAt(last.index)).toBe(unbroken.hashAt(last.index) ?? 'a hash');
-      engine.isHolding = false;
-      engine.release();
-      await machine.close();
-      expect([...contents.current.keys()].filter((key) => isUserDataKey(key))).toHaveLength(
-        model.size,
-      );
-    },
-  );
+      fresh.view.close();
+    };
+    for (const [at, { kind, from, count, reverse }] of steps.entries()) {
+      if (kind === 'set' || kind === 'delete') {
+        const keys = numbers(from, Math.min(count, 80 - from));
+        const mutations = keys.map((key) => (kind === 'set' ? set(key, at) : remove(key)));
+        log.push(entryOf(log.length + 1, atomic({ mutations })));
+        machine.apply(log.slice(-1));
+        for (const key of keys) model.delete(key);
+        if (kind === 'set') for (const key of keys) model.set(key, at);
+      } else if (kind === 'view') {
+        if (views.length === 3) views.splice(at % 3, 1)[0]?.view.close();
+        views.push(open(reverse));
+      } else if (kind === 'list') {
+        await compare(reverse, count);
+      } else {
+        if (machine.durableIndex < log.length)
+          writing ??= machine.checkpoint().catch(() => undefined);
+        if (kind === 'freeze') continue;
+        if (writing !== undefined && kind !== 'crash') {
+          engine.release(kind === 'fail' ? new Error('the disk failed') : undefined);
+          await writing;
+        }
+        writing = undefined;
+        if (kind === 'write') continue;
+        contents = { current: contents.current };
+        engine = new HeldEngine(contents);
+        machine = await openMachine(engine, immediateClock);
+        machine.apply(log.slice(machine.lastApplied));
+        views = [];
+      }
+    }
+    const unbroken = await openMachine(new MemoryEngine(), immediateClock);
+    unbroken.apply(log);
+    const last = entryOf(log.length + 1, atomic({ mutations: [remove(99)] }));
+    for (const each of [machine, unbroken]) each.apply([last]);
+    expect(machine.hashAt(last.index)).toBe(unbroken.hashAt(last.index) ?? 'a hash');
+    engine.isHolding = false;
+    engine.release();
+    await machine.close();
+    expect([...contents.current.keys()].filter((key) => isUserDataKey(key))).toHaveLength(
+      model.size,
+    );
+  });
   await fc.assert(property, { seed: 1, numRuns: 100, endOnFailure: true });
 });

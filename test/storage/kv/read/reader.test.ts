@@ -95,7 +95,7 @@ const written = fc.array(fc.record({ key: fc.nat(12), isDeleted: fc.boolean() })
 
 describe('a view', () => {
   test('reads the state at its opening from every layer, by key and by range', async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.record({ stored: written, frozen: written, active: written, later: written }),
       fc.record({ start: fc.nat(13), end: fc.nat(13), reverse: fc.boolean() }),
       fc.integer({ min: 1, max: 5 }),

@@ -199,10 +199,10 @@ test.each([
   expect(findLoadProblem({ kind: 'records', chunk: encodeRecords([record]) })).toBeDefined();
 });
 
-test('a result means the same in every space, and returns to the same bytes', () => {
+test('a result means the same in every space, and returns to the same bytes', async () => {
   const number = fc.constantFrom(0, 1, 0xc0_00_00_01);
   const caller = fc.oneof(fc.constantFrom('', '*'), fc.string().map(callerOf));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.record({ database: number, caller, isDoubtful: fc.boolean() }),
       number,
@@ -217,7 +217,7 @@ test('a result means the same in every space, and returns to the same bytes', ()
   );
 });
 
-test('the record of a space survives its encoding', () => {
+test('the record of a space survives its encoding', async () => {
   const count = fc.maxSafeNat();
   const fields = {
     space: fc.nat(),
@@ -226,7 +226,7 @@ test('the record of a space survives its encoding', () => {
     doubtfulBefore: count,
     earlier: fc.array(fc.nat()),
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record(fields), (space) => {
       expect(decodeSpace(encodeSpace(space))).toEqual(space);
     }),

@@ -58,7 +58,7 @@ test.each([
   expect(ticks(cron, zone, at(from), expected.length)).toEqual(expected);
 });
 
-test('around a change of the clocks, the ticks do not depend on where the search starts', () => {
+test('around a change of the clocks, the ticks do not depend on where the search starts', async () => {
   const changes = fc.constantFrom(
     [berlin, '03-28T01:00'],
     [berlin, '10-31T01:00'],
@@ -84,7 +84,7 @@ test('around a change of the clocks, the ticks do not depend on where the search
       ]);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 const valid = {
@@ -134,7 +134,7 @@ test("IANA's names can be chosen, also the old ones", () => {
   expect(names.filter((name) => findZoneProblem(name) !== undefined)).toEqual([]);
 });
 
-test('any expression is refused or keeps ticking', () => {
+test('any expression is refused or keeps ticking', async () => {
   const part = fc.constantFrom(...'* ? , - / # + L W 0 1 2 5 31 SUN FEB'.split(' '));
   const field = fc.oneof(
     fc.constant('*'),
@@ -147,5 +147,5 @@ test('any expression is refused or keeps ticking', () => {
     const [first = 0, second = 0] = ticks(cron, 'UTC', now, 2);
     expect(now <= first && first < second).toBe(true);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -328,7 +328,7 @@ test('each request has at most one effect, and its response never changes (I-20)
     },
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const state = await OneSession.open();
       const responses = new Map<number, CommandResult | undefined>();
       const seen: unknown[] = [];

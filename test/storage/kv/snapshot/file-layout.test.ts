@@ -31,7 +31,7 @@ test('reads and writes the headers of version 4', () => {
   expect(decode(headers.toReversed())).toMatch('invalid list');
 });
 
-test('any division of the list gives the same files, and counts every byte', () => {
+test('any division of the list gives the same files, and counts every byte', async () => {
   const property = fc.property(fc.array(fc.nat(2 ** 21)), fc.nat(), (sizes, draw) => {
     const listed = filesOf(sizes);
     const layout = decode(
@@ -45,7 +45,7 @@ test('any division of the list gives the same files, and counts every byte', () 
     }
     expect(bytes).toBe(layout.sizeBytes);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test('a header of two terabytes of tables fits a chunk', () => {

@@ -488,7 +488,7 @@ test('a list of files that is invalid, or does not match the chunks or the state
   );
 });
 
-test('the check on bytes accepts every envelope, and none with a flipped bit', () => {
+test('the check on bytes accepts every envelope, and none with a flipped bit', async () => {
   const text = fc
     .uint8Array({ maxLength: 30 })
     .chain((bytes) =>
@@ -496,7 +496,7 @@ test('the check on bytes accepts every envelope, and none with a flipped bit', (
         ...(['latin1', 'hex'] as const).map((form) => Buffer.from(bytes).toString(form)),
       ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, fc.nat(), (key, value, bit) => {
       const bytes = new TextEncoder().encode(key + withEnvelope({ kind: 'put', key, value }).value);
       const [view, keyEnd] = [new DataView(bytes.buffer), Buffer.byteLength(key)];
@@ -517,9 +517,9 @@ test('the check on bytes accepts every envelope, and none with a flipped bit', (
   );
 });
 
-test('any bytes under a valid block checksum give records in order, or a CorruptionError', () => {
+test('any bytes under a valid block checksum give records in order, or a CorruptionError', async () => {
   const original = readGolden()[2]?.bytes ?? Buffer.of();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 4 }), (place, noise) => {
       const table = Buffer.from(original);
       const file = {

@@ -30,8 +30,8 @@ const latin1 = (sizeMax: number) =>
   uint8Array({ maxLength: sizeMax }).map((bytes) => Buffer.from(bytes).toString('latin1'));
 
 describe('records', () => {
-  test('round-trip with any bytes', () => {
-    assert(
+  test('round-trip with any bytes', async () => {
+    await assert(
       property(array(tuple(latin1(300), latin1(70_000)), { maxLength: 6 }), (records) => {
         expect(decodeChunk(encodeRecords(records))).toEqual({ kind: 'records', records });
       }),

@@ -86,8 +86,8 @@ test('the stored form of a size is stable', () => {
   });
 });
 
-test('any parts survive a round trip, and a foreign character is refused', () => {
-  fc.assert(
+test('any parts survive a round trip, and a foreign character is refused', async () => {
+  await fc.assert(
     fc.property(fc.nat(7), fc.nat(stored.length), (mask, at) => {
       const record = stored
         .split(';')

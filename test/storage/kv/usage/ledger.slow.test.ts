@@ -121,7 +121,7 @@ test('the stored form stays as it is', () => {
     expect(() => decodeAccount(1, malformed)).toThrow('malformed');
 });
 
-test('the commands round-trip', () => {
+test('the commands round-trip', async () => {
   const count = fc.maxSafeNat();
   const database = fc.nat();
   const quota = fc.record(
@@ -143,7 +143,7 @@ test('the commands round-trip', () => {
       added: fc.maxSafeInteger(),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(commands, (command) => {
       expect(decodeCommand(encodeCommand(command))).toEqual(command);
     }),

@@ -193,7 +193,7 @@ export async function checkCarrier(carrier, { numRuns, isTrusted = false }) {
     { arbitrary: fc.constantFrom(...valid), weight: 4 },
     { arbitrary: fc.constantFrom(...store), weight: 1 },
   );
-  const property = fc.asyncProperty(records, edits, async (record, edit) => {
+  const property = fc.property(records, edits, async (record, edit) => {
     const altered = alter(
       record,
       carrier === 'forward' ? { ...edit, part: 'message', cut: edit.text.length } : edit,

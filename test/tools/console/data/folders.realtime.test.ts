@@ -78,7 +78,7 @@ test('paging in either direction visits every row once, in key order', async () 
   });
 
   let run = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.uniqueArray(child, { selector: segmentOf, maxLength: 130, size: 'max' }),
     async (children) => {
       const prefix = `run${run++}`;

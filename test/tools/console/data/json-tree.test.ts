@@ -22,11 +22,11 @@ test.each([
   expect(rewrite(text)).toBe(text);
 });
 
-test('keeps any JSON', () => {
+test('keeps any JSON', async () => {
   const property = fc.property(fc.array(fc.jsonValue()), fc.nat(2), (value, indent) => {
     expect(rewrite(JSON.stringify(value, null, indent))).toBe(JSON.stringify(value));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

@@ -227,7 +227,7 @@ test('names what is wrong with a search, and takes any text as a value', async (
     op: fc.constantFrom(...operators),
     value: fc.string({ unit, maxLength: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       filter,
       (each) => typeof conditionOf(each).holds(Uint8Array.of(0x27), 1) === 'boolean',

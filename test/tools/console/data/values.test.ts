@@ -82,7 +82,7 @@ test('the text has no invisible character', () => {
   expect(reread(v8(text))).toBe(text);
 });
 
-test('any value reads back from its text', () => {
+test('any value reads back from its text', async () => {
   const kinds = {
     withBigInt: true,
     withDate: true,
@@ -96,7 +96,7 @@ test('any value reads back from its text', () => {
     const stored = v8({ value });
     expect(reread(stored)).toStrictEqual(deserialize(stored.bytes)?.value);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 const buffer = new ArrayBuffer(30_000);

@@ -39,9 +39,9 @@ test.each([
   expect(sentenceOf('database.drop', { name: 'shop' }, { outcome, code: 'CODE' })).toBe(sentence);
 });
 
-test('any label is shown as it is', () => {
+test('any label is shown as it is', async () => {
   const unit = fc.constantFrom('"', '\\', ' ', '$&', '[$id]', ' kind="admin"', '\n', 'é');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, minLength: 1 }), (label) => {
       expect(sentenceOf('token.create', { label, id: '1' })).toBe(`created the token 1 "${label}"`);
     }),

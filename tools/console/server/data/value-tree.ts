@@ -3,6 +3,7 @@ import { types } from 'node:util';
 import { deserialize } from '../../../../api/values/index.ts';
 import { hexOf } from '../../../../base/byte-arrays.ts';
 import type { Value } from '../../../../api/model/index.ts';
+import { isError } from '../../../../base/realms.ts';
 import type { ValueChild, ValueNode } from './types.ts';
 
 type Bounds = { readonly characters: number; readonly depth: number };
@@ -147,7 +148,7 @@ function* membersOf(value: object): Generator<Member> {
   } else if (types.isBoxedPrimitive(value)) {
     yield { name: 'value', step: '', value: value.valueOf() };
   } else {
-    const names = types.isNativeError(value)
+    const names = isError(value)
       ? ['message', 'stack', 'cause'].filter((name) => Object.hasOwn(value, name))
       : Object.keys(value);
     for (const name of names) yield fieldOf(value, name);
