@@ -117,8 +117,8 @@ test('Keyv 6', async () => {
       same(await keyv.setMany([{ key: 'b', value: 2n, ttl: 1e6 }, { key: 'c', value: 3, ttl: -1 }]), [true, true]);
       const expiryOf = async (key) => (await kv.get([name, 'n', key], { withExpiry: true })).expireAt;
       for (const key of 'ab') ok(Math.abs((await expiryOf(key)) - Date.now() - 1e6) < 1e5);
-      same(await expiryOf('c'), null);
-      same(await Array.fromAsync(keyv.iterator()), [['a', large], ['b', 2n], ['c', 3]]);
+      same(await keyv.has('c'), false);
+      same(await Array.fromAsync(keyv.iterator()), [['a', large], ['b', 2n]]);
       same(await keyv.deleteMany(['a', 'absent']), [true, false]);
       same(await keyv.getMany(['a', 'b']), [undefined, 2n]);
       await rejects(keyv.set('k'.repeat(3000), 1), /Key too large/);
