@@ -76,10 +76,7 @@ const ignoresFields =
   'wrong: it drops the field and continues, but §8.2.1 calls the request malformed';
 const ignoresClosed = 'allowed: frames on a closed stream may be ignored (§5.1)';
 
-/** The lists below were made with nghttp2 1.61 of Node.js 20, and 1.68 of Node.js 26. */
-const hasOlderLibrary = Number(process.versions['nghttp2']?.split('.')[1]) < 67;
-
-/** Where node:http2 differs beyond `allowed`. */
+/** Where node:http2 may differ beyond `allowed`, with nghttp2 1.68 to 1.71. */
 const nodeDifferences: Readonly<
   Record<string, readonly [does: Ending | 'stays open', why: string]>
 > = {
@@ -104,20 +101,8 @@ const nodeDifferences: Readonly<
   'a value with a carriage return': ['stays open', ignoresFields],
   'a value that begins with a space': ['stays open', ignoresFields],
   'a value that ends with a tab': ['stays open', ignoresFields],
-  ...(hasOlderLibrary && {
-    'SETTINGS that make the window of a stream overflow': [
-      { stream: errorCode.flowControl },
-      'wrong: §6.9.2 makes it a connection error',
-    ],
-    'a :authority with a user': [
-      'stays open',
-      'wrong: §8.3.1 forbids it, and an invalid pseudo-header field is malformed (§8.3)',
-    ],
-  }),
-  ...(!hasOlderLibrary && {
-    'a request on a closed stream': [{ connection: 5 }, 'allowed: STREAM_CLOSED (§5.1)'],
-    'PRIORITY on stream 0': ['stays open', 'wrong: §6.3 makes it a connection error'],
-  }),
+  'a request on a closed stream': [{ connection: 5 }, 'allowed: STREAM_CLOSED (§5.1)'],
+  'PRIORITY on stream 0': ['stays open', 'wrong: §6.3 makes it a connection error'],
 };
 
 /** Valid input that node:http2 rejects. */
@@ -126,9 +111,7 @@ const refusedByNode: Readonly<Record<string, string>> = {
   'an unsolicited PING ack':
     'allowed: its meaning is unspecified, and a connection may be ended at any time (§5.4.1)',
   'no :authority': 'wrong: a client that has none must leave it out (§8.3.1)',
-  ...(!hasOlderLibrary && {
-    'an entry of a refused request': 'allowed: a stream error may end the connection (§5.4.1)',
-  }),
+  'an entry of a refused request': 'allowed: a stream error may end the connection (§5.4.1)',
 };
 
 /** `/t/Hold` never responds, `/t/Slow` does not read, and all other paths echo. */
@@ -187,7 +170,7 @@ describe('invalid input', () => {
   test.each(wrong)('§$section: $name, with node:http2', async ({ name, bytes, expected }) => {
     using peer = await RawPeer.open(nodePort, bytes);
     const otherwise = nodeDifferences[name];
-    const may = otherwise === undefined ? allowed(expected) : [otherwise[0]];
+    const may = [...allowed(expected), ...(otherwise ? [otherwise[0]] : [])];
     expect(may).toContainEqual(await endOf(peer));
   });
 });

@@ -156,7 +156,10 @@ test('any rows and their lines read back, in chunks of any size', async () => {
 const entryOf = (parts: Parameters<typeof encodeKey>[0], value: unknown, expireAtMs?: number) => ({
   kind: 'entry',
   key: encodeKey(parts),
-  value: { encoding: 'v8', bytes: serialize(value) },
+  value:
+    value instanceof Uint8Array
+      ? { encoding: 'bytes', bytes: value }
+      : { encoding: 'v8', bytes: serialize(value) },
   expireAtMs,
 });
 
@@ -184,9 +187,14 @@ test('an export has a column for each field, and leaves messages out', async () 
 
 const contentOf = (item: {
   key: Uint8Array;
-  value: { bytes: Uint8Array };
+  value: { encoding: string; bytes: Uint8Array };
   expireAtMs: unknown;
-}) => [[...item.key], deserialize(item.value.bytes), item.expireAtMs];
+}) => [
+  [...item.key],
+  item.value.encoding,
+  item.value.encoding === 'v8' ? deserialize(item.value.bytes) : [...item.value.bytes],
+  item.expireAtMs,
+];
 
 test('any export reads back, and has no formula', async () => {
   const anything = fc.anything({
