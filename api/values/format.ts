@@ -1,7 +1,7 @@
 /** The constants of the format. A value is `tags.version`, the version, and then a tag with its content. */
 
 export const versionMin = 13;
-/** The version that we write. Deno 2.9 writes 16, which Node 20 rejects; up to 4 GiB only the header differs. */
+/** The version that we write. Deno 2.9 writes 16, which Node.js rejects; up to 4 GiB only the header differs. */
 export const commonVersion = 15;
 export const versionMax = 16;
 
@@ -98,10 +98,7 @@ if (typeof Float16Array !== 'undefined') viewsByTag.set('h', Float16Array);
 export const viewFlags = { tracksLength: 1, resizable: 2 } as const;
 export const arrayIndexMax = 2 ** 32 - 2;
 
-/** The members of ES2024, which the compiler's library lacks. */
-type Resizable = ArrayBuffer & { readonly maxByteLength: number; resize(length: number): void };
-
-export function isResizable(buffer: ArrayBufferLike): buffer is Resizable {
+export function isResizable(buffer: ArrayBufferLike): buffer is ArrayBuffer {
   return Reflect.get(buffer, 'resizable') === true;
 }
 

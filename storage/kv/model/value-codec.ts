@@ -22,7 +22,7 @@ export type NumericOutcome =
   | { readonly kind: 'empty' };
 
 const versionMin = 13;
-/** Both Deno and Node 20 read this version. */
+/** Both Deno and Node.js read this version. */
 const versionWritten = 15;
 
 /** Reads the first value in `bytes`; bytes after it are ignored. */

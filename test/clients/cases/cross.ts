@@ -74,7 +74,7 @@ export const crossCases: readonly (CrossCase | SkippedCase)[] = [
   },
   {
     number: 229,
-    title: "Node 20 reads Deno's KvU64 and bytes; only kvorum reads its newer V8 format",
+    title: "Node.js reads Deno's KvU64 and bytes; only kvorum reads its newer V8 format",
     writer: 'deno',
     readers: ['npm', 'kvorum'],
     write: async ({ kv, u64 }) => {
