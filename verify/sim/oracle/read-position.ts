@@ -9,6 +9,8 @@ export function positionOf(
   seen: readonly Found[],
   floor: number,
 ): number | undefined {
+  // A versionstamp that no entry has gives NaN, with which the search would never end.
+  if (Number.isNaN(floor)) return undefined;
   let position = floor;
   for (;;) {
     let next = position;
