@@ -31,7 +31,7 @@ export function* listExports(root: string, sources: ReadonlyMap<string, string>)
       }
       // This leaves out a class that `export type` exports.
       const values = checker.getTypeOfSymbol(module);
-      for (const { name } of values ? checker.getPropertiesOfType(values) : [])
+      for (const { name } of checker.getPropertiesOfType(values))
         yield `${entry} ${name} is a value`;
     }
     yield* listMembers(checker, paths);
