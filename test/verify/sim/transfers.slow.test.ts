@@ -8,6 +8,7 @@ test.each([
   ['a follower that has restarted becomes the leader', 1062],
   ['a partition loses entries of a spool that is far behind', 2027],
   ['the leader restarts and is elected again while the receiver is down', 2063],
+  ['the receiver loses power just before its install', 877_938_811],
 ])('a join keeps its progress when %s (S-5)', async (_, seed) => {
   const { finding, stats } = await simulate({
     seed,

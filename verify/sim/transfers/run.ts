@@ -115,7 +115,10 @@ export class TransferRun {
     if (scope !== 'group') faults.aim(pick(random, [restartOf, isolationOf])(receiver), undefined);
     if (scope === 'receiver') return;
     const fault = chance(random, 0.7) ? leaderChange : restartOf(pick(random, others));
-    cluster.scheduler.after(between(random, 0, outageMsMax), () => this.#injectInGroup(fault));
+    cluster.scheduler.after(between(random, 0, outageMsMax), () => {
+      // The install may have come meanwhile. A new leader's log need not reach back to a usual follower.
+      if (this.#receiver !== undefined) this.#injectInGroup(fault);
+    });
   }
 
   #injectInGroup(fault: FaultKind): boolean {
