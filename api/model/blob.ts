@@ -29,11 +29,20 @@ export const uploadedBlob = {
   graceMs: 60_000,
 } as const;
 
+/** Returns true if a blob of this size fits the inline layout. */
+export function isSmallBlob(bytes: number): boolean {
+  return bytes <= inlineBlob.chunksMax * inlineBlob.chunkBytes;
+}
+
+/** Encoded on first use, so that a bundler can leave them out. */
+let chunkSuffixes: readonly Uint8Array[] | undefined;
+
 /** Returns the encoded keys of all chunks that an inline blob under `key` may have. */
 export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
-  return Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
-    concatBytes([key, encodeKey([inlineBlob.chunkPart, number])]),
+  chunkSuffixes ??= Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
+    encodeKey([inlineBlob.chunkPart, number]),
   );
+  return chunkSuffixes.map((suffix) => concatBytes([key, suffix]));
 }
 
 /** Returns true for a key that is followed by exactly its `inlineChunkKeys`. */

@@ -5,7 +5,7 @@ import {
   readUploadedBlobSize,
   type StoredEntry,
 } from '../../storage/index.ts';
-import { areInlineBlobKeys, inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
+import { areInlineBlobKeys, inlineBlob, inlineChunkKeys, isSmallBlob } from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
 import type { KeyReads, KvReads } from '../ports/gateway.ts';
 import { readKeys, type FoundKeys } from './read-keys.ts';
@@ -75,23 +75,35 @@ export function readKeysOrBlob(
   const uploaded = key && areInlineBlobKeys(keys) ? state.findBlob(database, key) : undefined;
   if (uploaded === undefined) return found;
   const { blob, bytes, chunkCount, entry } = uploaded;
-  const { chunkBytes, chunksMax, layout } = inlineBlob;
-  if (chunkCount > chunksMax || bytes > chunksMax * chunkBytes) return found;
+  const { chunksMax, layout } = inlineBlob;
+  if (chunkCount > chunksMax || !isSmallBlob(bytes)) return found;
   // Every lookup is made even after a miss, so that one round fetches all chunks (D-10).
   const chunks = Array.from({ length: chunkCount }, (_, chunk) =>
     state.readBlobChunk(database, blob, chunk),
   );
   if (!chunks.every((data) => data !== undefined)) return found;
-  const content = Buffer.concat(chunks);
+  const parts = asInlineChunks(chunks);
   const { versionstamp, expiresAt } = entry;
   const shared = { versionstamp, ...(expiresAt !== undefined && { expiresAt }) };
   const entries = keys.map((_, at): StoredEntry | undefined => {
     if (at === 0)
       return { ...entry, value: { encoding: 'v8', bytes: encodeBlobHeader(bytes, layout) } };
-    const data = content.subarray((at - 1) * chunkBytes, at * chunkBytes);
-    return data.length === 0 ? undefined : { value: { encoding: 'bytes', bytes: data }, ...shared };
+    const data = parts[at - 1];
+    return data && { value: { encoding: 'bytes', bytes: data }, ...shared };
   });
   return { ...found, entries, bytes: found.bytes + bytes };
+}
+
+/** Copies only the chunks of an upload, which may have any size. */
+function asInlineChunks(chunks: readonly Uint8Array[]): readonly Uint8Array[] {
+  const { chunkBytes } = inlineBlob;
+  const fits = ({ length }: Uint8Array, at: number): boolean =>
+    at === chunks.length - 1 ? length <= chunkBytes : length === chunkBytes;
+  if (chunks.every(fits)) return chunks;
+  const content = Buffer.concat(chunks);
+  return Array.from({ length: Math.ceil(content.length / chunkBytes) }, (_, at) =>
+    content.subarray(at * chunkBytes, (at + 1) * chunkBytes),
+  );
 }
 
 /** Throws `BlobGoneError`. The state must include the commit that stored the blob. */

@@ -1,5 +1,5 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
-import { featureVersions } from '../../api/model/index.ts';
+import { featureVersions, isSmallBlob } from '../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
 import type { Entry, HashMismatch, SnapshotMeta } from '../../raft/index.ts';
 import { laterOf, type AppliedState } from './applied-state.ts';
@@ -313,7 +313,9 @@ export abstract class StateQueries {
     const blob = findBlobIn(this.catalog.slots.of(database), id, this.state.find);
     if (blob === undefined || blob.state === 'uploading' || chunk >= blob.chunkEnd)
       return undefined;
-    const text = this.state.findUncached(chunkKey(blob.id, chunk));
+    // Small blobs are read as often as values are. One large blob would displace the whole cache.
+    const find = isSmallBlob(blob.bytes) ? this.state.find : this.state.findUncached;
+    const text = find(chunkKey(blob.id, chunk));
     return text === undefined ? undefined : bytesOfText(text);
   }
 

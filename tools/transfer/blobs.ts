@@ -10,7 +10,7 @@
 import { deserialize, serialize } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
 import { toObject } from '../../base/realms.ts';
-import { encodeKey, inlineBlob, uploadedBlob, type Value } from '../../api/model/index.ts';
+import { encodeKey, inlineBlob, isSmallBlob, uploadedBlob, type Value } from '../../api/model/index.ts';
 import { invalidSource, type TransferError } from './errors.ts';
 import { asBuffer, describe, isUnder } from './item.ts';
 import type { Entry, Item, Message, Pages } from './item.ts';
@@ -49,7 +49,7 @@ export function readHeader({ encoding, bytes }: Value): Header | undefined {
   if (fields.size === 1) return { layout: 'exported', bytes: size };
   if (fields.get('blob') === uploadedBlob.layout) return { layout: 'uploaded', bytes: size };
   const isInline =
-    fields.get('blob') === inlineBlob.layout && size <= inlineBlob.chunksMax * partBytes;
+    fields.get('blob') === inlineBlob.layout && isSmallBlob(size);
   return isInline ? { layout: 'inline', bytes: size } : undefined;
 }
 

@@ -1,5 +1,5 @@
 /** The commands and stored headers of blobs. api/model/blob.ts describes the layouts. */
-import { inlineBlob, uploadedBlob } from '../../../api/model/index.ts';
+import { inlineBlob, isSmallBlob, uploadedBlob } from '../../../api/model/index.ts';
 import { isCount, type DatabaseNumber, type Term } from '../../../base/brand.ts';
 import { asBuffer } from './keyspace.ts';
 import type { Origin } from './origin.ts';
@@ -51,7 +51,7 @@ export function encodeBlobHeader(bytes: number, layout: number = uploadedBlob.la
 /** Returns the size in a valid `{ blob: 1, bytes }`. */
 export function readInlineBlobSize(header: Uint8Array): number | undefined {
   const size = readSize(header, inlineBlob.layout) ?? Infinity;
-  return size <= inlineBlob.chunkBytes * inlineBlob.chunksMax ? size : undefined;
+  return isSmallBlob(size) ? size : undefined;
 }
 
 /** Returns the size in a valid `{ blob: 2, bytes }`. */

@@ -1,9 +1,10 @@
 import { deserialize } from 'node:v8';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { aliasOf } from '../../../../storage/kv/blobs/blob-record.ts';
 import { encodeBlobHeader } from '../../../../storage/kv/model/blob.ts';
 import {
+  areInlineBlobKeys,
   encodeKey,
   inlineChunkKeys,
   uploadedBlob,
@@ -220,6 +221,39 @@ test('from version 6, an inline blob is stored as uploaded, in place of any earl
   expect(driven.machine.readBlobChunk(0, found?.blob, 1)).toEqual(Buffer.of(1));
   driven.commit({ kind: 'delete', key });
   expect(await afterGrace(driven)).toEqual([]);
+});
+
+test.each([
+  ['a small blob come from the cache', 2, 0],
+  ['a large blob stay out of the cache', 3, 1],
+])('the chunks of %s', async (_, count, lookups) => {
+  const driven = await DrivenMachine.open();
+  const data = Buffer.alloc(uploadedBlob.chunkBytesMax, 7);
+  const blob = driven.upload(Array.from({ length: count }, () => data));
+  driven.commit(setBlob(blob, count * data.length));
+  await driven.machine.checkpoint();
+  driven.machine.readBlobChunk(0, blob, 0);
+  const get = vi.spyOn(driven.directory.engine, 'get');
+  expect(data.equals(driven.machine.readBlobChunk(0, blob, 0))).toBe(true);
+  expect(get).toHaveBeenCalledTimes(lookups);
+  driven.commit({ kind: 'delete', key });
+  await afterGrace(driven);
+  expect(driven.machine.readBlobChunk(0, blob, 0)).toBeUndefined();
+});
+
+test('only the exact keys of the inline layout are recognized', () => {
+  fc.assert(
+    fc.property(fc.string(), fc.integer({ min: 1, max: 11 }), fc.nat(), (name, position, at) => {
+      const own = encodeKey([name]);
+      const keys = [own, ...inlineChunkKeys(own)];
+      const chunk = encodeKey([name, 'kvorum.blob', position - 1]);
+      expect(areInlineBlobKeys(keys.with(position, chunk))).toBe(true);
+      const flipped = chunk.map((byte, index) => byte ^ Number(index === at % chunk.length));
+      for (const other of [flipped, chunk.subarray(0, -1), Uint8Array.of(...chunk, 0)])
+        expect(areInlineBlobKeys(keys.with(position, other))).toBe(false);
+    }),
+    { seed: 1 },
+  );
 });
 
 test('an inline blob leaves nothing if it expires, or if its check fails', async () => {
