@@ -30,10 +30,17 @@ export function describeRepository(
   };
 }
 
-/** Names the times that the current history cannot restore. An abandoned history no longer changes. */
-export function describeGaps({ clusterId, group, current }: ClusterHistories): readonly string[] {
+/**
+ * Names the times that the current history cannot restore. An abandoned history no longer changes. The time before a
+ * full backup in `aheadOfLog` is still being shipped.
+ */
+export function describeGaps(
+  { clusterId, group, current }: ClusterHistories,
+  aheadOfLog: readonly string[],
+): readonly string[] {
   const cluster = `cluster ${clusterId}${groupToText(group)}`;
-  return describeBreaks(current.objects).map((line) => `${line} in ${cluster}`);
+  const settled = current.objects.filter(({ name }) => !aheadOfLog.includes(name));
+  return describeBreaks(settled).map((line) => `${line} in ${cluster}`);
 }
 
 function describeCluster(

@@ -105,6 +105,7 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
       all.flatMap(({ objects }) => objects).reduce((sum, { bytes }) => sum + bytes, 0),
     );
     let problems: readonly string[] = [];
+    const aheadOfLog: string[] = [];
     for (const { clusterId, current, abandoned } of clusters) {
       if (current.objects.length === 0)
         problems = [
@@ -112,7 +113,9 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
           `history ${current.number} of cluster ${clusterId} has no full backup`,
         ];
       for (const { objects } of [current, ...abandoned]) {
-        let found = await verifyRepository(repository.store, objects, options);
+        const verified = await verifyRepository(repository.store, objects, options);
+        aheadOfLog.push(...verified.aheadOfLog);
+        let found = verified.problems;
         if (replayHash !== undefined && found.length === 0)
           found = await rehearse(
             objects,
@@ -127,7 +130,11 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
       problems = await findMissingGroups(repository, { store, identities, signal });
     requireNone(problems, location);
     const stamped = await withStamps(clusters, { store: repository.store, identities, signal });
-    if (failOnGap) requireNone(stamped.flatMap(describeGaps), location);
+    if (failOnGap)
+      requireNone(
+        stamped.flatMap((cluster) => describeGaps(cluster, aheadOfLog)),
+        location,
+      );
     const { text, json } = describeRepository(location, stamped, context);
     return {
       text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}${replayed}`,

@@ -231,3 +231,25 @@ test.each([
     new RegExp(`^exit 9\n.* has 1 problem:\n  ${line}`),
   );
 });
+
+test('--fail-on-gap accepts a full backup that the log has not reached yet', async () => {
+  const live = await cluster(10_000);
+  await live.full();
+  await live.ship();
+  await live.record();
+  live.commit();
+  await live.full();
+  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 0/);
+  // The log went on, and so will never fill the hole.
+  await live.ship();
+  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 9/);
+});
+
+test('--fail-on-gap fails as soon as a restarted backup has a full backup', async () => {
+  const live = await cluster(10_000);
+  await live.full();
+  await live.ship();
+  live.commit();
+  await live.full();
+  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 9.*no log: from/s);
+});
