@@ -142,6 +142,7 @@ test('restores the moment before a deletion as a new database', async () => {
   await page.getByText('Continuous backup is off').waitFor();
   await using kv = await openKv({ endpoints });
   await kv.set(['precious'], 'kept');
+  await kv.enqueue('job', { topic: 'restored' });
   const start = new TestProcess(['backup', 'start', repository, '--endpoint', endpoints.join()]);
   expect(await start.exited).toMatchObject({ code: 0 });
   const newestAfter = async (timeMs: number) =>
@@ -157,17 +158,22 @@ test('restores the moment before a deletion as a new database', async () => {
   await kv.delete(['precious']);
   await newestAfter(momentMs);
 
-  const restore = async (moment: string) => {
+  const restore = async (moment: string, name = 'rescue', withQueues = true) => {
     await press('Restore a moment');
     await fill('Moment', moment.replace(/:00$/, ''));
-    await fill('Name of the new database', 'rescue');
+    await fill('Name of the new database', name);
+    await page.getByLabel('Copy queued messages').setChecked(withQueues);
     await expectAccessible(page);
     await press('Restore');
   };
   await restore('2001-02-03T04:05:06');
   await page.getByRole('alert').getByText('does not cover 2001-02-03T04:05:06').waitFor();
-  await restore(new Date(momentMs).toISOString().slice(0, 19));
-  await page.getByText('1 entry as of').waitFor();
+  const moment = new Date(momentMs).toISOString().slice(0, 19);
+  await restore(moment, 'preview', false);
+  await page.getByRole('link', { name: 'Open preview' }).waitFor();
+  expect(await page.getByText('The copy holds').count()).toBe(0);
+  await restore(moment);
+  await page.getByText(/1 entry as of.*The copy holds 1 queued message and 0 schedules/).waitFor();
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Open rescue' }).click();
   await page.getByRole('row', { name: /precious.*kept/ }).waitFor();

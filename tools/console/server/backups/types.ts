@@ -64,10 +64,18 @@ export type RestoreRequest = {
   readonly name: string;
   /** A time in ISO 8601 or a versionstamp. Null: the newest point. */
   readonly at: string | null;
+  /** False leaves out the queued messages and the schedules. Default: true. */
+  readonly withQueues?: boolean;
 };
 
 export type Restore = { readonly name: string; readonly startedMs: number } & (
   | { readonly state: 'running' }
-  | { readonly state: 'done'; readonly entries: number; readonly time: string }
+  | {
+      readonly state: 'done';
+      readonly entries: number;
+      readonly time: string;
+      readonly messages: number;
+      readonly schedules: number;
+    }
   | { readonly state: 'failed' | 'unknown'; readonly message: string }
 );
