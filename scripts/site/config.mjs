@@ -28,6 +28,8 @@ export default {
     ['link', { rel: 'icon', href: 'data:,' }],
     // The table of errors is wider than the page, which would squeeze its column of sentences.
     ['style', {}, 'table:has(th:nth-child(7)) td:nth-child(2) { min-width: 24em; }'],
+    // When the browser itself scrolls to an anchor, the fixed bars would cover the heading.
+    ['style', {}, '.vp-doc [id] { scroll-margin-top: 120px; }'],
   ],
   // dead-links.mjs reports them.
   ignoreDeadLinks: true,
