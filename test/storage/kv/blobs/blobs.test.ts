@@ -241,8 +241,8 @@ test.each([
   expect(driven.machine.readBlobChunk(0, blob, 0)).toBeUndefined();
 });
 
-test('only the exact keys of the inline layout are recognized', () => {
-  fc.assert(
+test('only the exact keys of the inline layout are recognized', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 11 }), fc.nat(), (name, position, at) => {
       const own = encodeKey([name]);
       const keys = [own, ...inlineChunkKeys(own)];
