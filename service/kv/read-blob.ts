@@ -5,7 +5,12 @@ import {
   readUploadedBlobSize,
   type StoredEntry,
 } from '../../storage/index.ts';
-import { areInlineBlobKeys, inlineBlob, inlineChunkKeys, isSmallBlob } from '../../api/model/index.ts';
+import {
+  areInlineBlobKeys,
+  inlineBlob,
+  inlineChunkKeys,
+  isSmallBlob,
+} from '../../api/model/index.ts';
 import { BlobGoneError, NotABlobError } from '../../api/index.ts';
 import type { KeyReads, KvReads } from '../ports/gateway.ts';
 import { readKeys, type FoundKeys } from './read-keys.ts';

@@ -10,7 +10,13 @@
 import { deserialize, serialize } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
 import { toObject } from '../../base/realms.ts';
-import { encodeKey, inlineBlob, isSmallBlob, uploadedBlob, type Value } from '../../api/model/index.ts';
+import {
+  encodeKey,
+  inlineBlob,
+  isSmallBlob,
+  uploadedBlob,
+  type Value,
+} from '../../api/model/index.ts';
 import { invalidSource, type TransferError } from './errors.ts';
 import { asBuffer, describe, isUnder } from './item.ts';
 import type { Entry, Item, Message, Pages } from './item.ts';
@@ -48,8 +54,7 @@ export function readHeader({ encoding, bytes }: Value): Header | undefined {
   if (typeof size !== 'number' || !isCount(size)) return undefined;
   if (fields.size === 1) return { layout: 'exported', bytes: size };
   if (fields.get('blob') === uploadedBlob.layout) return { layout: 'uploaded', bytes: size };
-  const isInline =
-    fields.get('blob') === inlineBlob.layout && isSmallBlob(size);
+  const isInline = fields.get('blob') === inlineBlob.layout && isSmallBlob(size);
   return isInline ? { layout: 'inline', bytes: size } : undefined;
 }
 
