@@ -45,6 +45,10 @@ async function sampleNode(run: Run, cluster: Cluster, node: NodePlan): Promise<S
   const proc = `/proc/${cluster.pidOf(node)}`;
   const rss = /VmRSS:\s*(\d+)/.exec(await readFile(`${proc}/status`, 'utf8').catch(() => ''));
   const descriptors = await readdir(`${proc}/fd`).catch(() => []);
+  const schedule = await readFile(`${proc}/schedstat`, 'utf8').catch(() => '');
+  const [runMs, waitMs] = Array.from(schedule.match(/\d+/g) ?? [], (ns) =>
+    Math.round(Number(ns) / 1e6),
+  );
   if (rss !== null) sample['rss MB'] = (Number(rss[1]) * 1024) / 1e6;
   if (descriptors.length > 0) sample['descriptors'] = descriptors.length;
   const metrics = await cluster.scrape(node);
@@ -61,6 +65,9 @@ async function sampleNode(run: Run, cluster: Cluster, node: NodePlan): Promise<S
     isLeader: metrics['kvorum_raft_role{role="leader"}'],
     watchers: metrics['kvorum_watchers{type="keys"}'],
     unapplied: metrics['kvorum_raft_unapplied_entries'],
+    // The main thread's time on a core, and in the queue for a core, since the node started.
+    runMs,
+    waitMs,
     walBytes: metrics['kvorum_wal_size_bytes'],
     diskLow: metrics['kvorum_disk_low'],
     ...sample,
