@@ -23,7 +23,7 @@ export type CommandResult =
   /** `isRefused`: the command says that it changed nothing. */
   | { readonly message: string; readonly isRefused: boolean };
 
-/** `options` has flags, and the form `--name=value`, so that no value can become an option. Never rejects. */
+/** An option with a value has the form `--name=value`, so that no value can become an option. Never rejects. */
 export type BackupCommand = (
   call: {
     readonly action: 'list' | 'restore';
