@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import { TestProcess } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
@@ -26,7 +27,9 @@ test('no older node, command, move or restore drops a rule', { timeout: 300_000 
     cluster.node(group).start([], { program: undefined });
     await cluster.waitUntilActive();
     const status = () => cluster.client(group).status(cluster.node(group).endpoint);
-    await expect.poll(status, { timeout: 60_000 }).toMatchObject({ clusterVersion: 6 });
+    await expect
+      .poll(status, { timeout: 60_000 })
+      .toMatchObject({ clusterVersion: latestClusterVersion });
   };
   const call = async (group, token, path, body?) => {
     const response = await fetch(`${cluster.node(group).httpUrl}/v2/json/${path}`, {

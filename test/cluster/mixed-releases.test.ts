@@ -265,6 +265,8 @@ test('the scripts have every administrative command', () => {
 });
 
 test.for([
+  { release: '0.6.0', older: 'g1', versions: { g1: 6, g2: 6 } },
+  { release: '0.6.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 6 } },
   { release: '0.5.0', older: 'g1', versions: { g1: 5, g2: 5 } },
   { release: '0.5.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 5 } },
   { release: '0.4.0', older: 'g1', versions: { g1: 4, g2: 4 } },

@@ -43,6 +43,7 @@ const releases = [
   { version: '0.3.0', supported: 3, refusal: /this build of Kvorum supports at most 3/ },
   { version: '0.4.0', supported: 4, refusal: /this build of Kvorum supports at most 4/ },
   { version: '0.5.0', supported: 5, refusal: /this build of Kvorum supports at most 5/ },
+  { version: '0.6.0', supported: 6, refusal: /this build of Kvorum supports at most 6/ },
 ] as const;
 
 // A build blocks the process, so none may run beside a test.
@@ -178,7 +179,7 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
-test.for(['0.4.0', '0.5.0'] as const)(
+test.for(['0.4.0', '0.5.0', '0.6.0'] as const)(
   'an embedded database of %s takes bounds in its first write',
   async (version, { onTestFinished }) => {
     const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));

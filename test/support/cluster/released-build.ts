@@ -13,6 +13,7 @@ export const releaseCommits = {
   '0.3.0': 'cff0040e891fca9a9bac6106107d5f52157f92c6',
   '0.4.0': '7a9aa394fbb3e4c01df2f0c77eb3f6a900aea02b',
   '0.5.0': 'b492134aac263b7ec895de445a9502e85451028d',
+  '0.6.0': 'c81b98ef29dd2cb14bd59fecc8563449aa33f903',
 };
 const root = join(buildRoot, '..');
 const cache = join(homedir(), '.cache', 'kvorum-tests');

@@ -70,6 +70,7 @@ export class ReleasedData {
     if ('createIndex' in shop) await this.#fillVersion3(shop);
     if ('watchList' in shop) await this.#fillVersion4(shop);
     if (this.#release.version >= '0.5.0') await this.#fillVersion5(shop);
+    if (this.#release.version >= '0.6.0') await this.#fillVersion6(shop);
     const [first = ''] = this.#endpoints;
     const opened = await this.#call(
       first,
@@ -97,6 +98,7 @@ export class ReleasedData {
     if ('createIndex' in full) await this.#verifyVersion3(full, endpoint);
     if ('watchList' in full) await this.#verifyVersion4(full, endpoint);
     if (this.#release.version >= '0.5.0') await this.#verifyVersion5(full, endpoint);
+    if (this.#release.version >= '0.6.0') await this.#verifyVersion6(full);
     await using readOnly = await this.open({ endpoints: [endpoint], token: 'the-read-only-token' });
     expect((await readOnly.get(['verified'])).value).toBe(true);
     await expect(readOnly.set(['verified'], false)).rejects.toMatchObject({
@@ -298,6 +300,19 @@ export class ReleasedData {
     expect(await this.#withSigningKeys([endpoint], (keys) => keys.listIssuers())).toMatchObject([
       { name: issuer },
     ]);
+  }
+
+  /** What release 0.6.0 added. */
+  async #fillVersion6(shop: Kv): Promise<void> {
+    await shop.setBlob(['small', 'blob'], blob.subarray(0, 100_000));
+    await shop.schedule('report', '0 0 29 2 *', 'leap day', { orderingKey: 'reports' });
+  }
+
+  async #verifyVersion6(shop: Kv): Promise<void> {
+    const { value } = await shop.getBlob(['small', 'blob']);
+    expect(Buffer.from(value ?? []).equals(blob.subarray(0, 100_000))).toBe(true);
+    expect(await shop.count({ prefix: ['small'] })).toBe(1);
+    expect(await shop.schedules()).toMatchObject([{ orderingKey: 'reports' }]);
   }
 
   async #withSigningKeys<T>(

@@ -25,7 +25,7 @@ import { nameOfGroup } from './world.ts';
 /** Between two operations of all clients together. */
 const operationMs = 160;
 /** An upgrade begins at one of these cluster versions. */
-const olderVersions = [4, 5];
+const olderVersions = [4, 5, 6];
 /** The key spaces with data of databases, whatever the table says of moving them. The catalog, in `m`, stays. */
 const keySpaces = new Set(
   recordKinds
