@@ -2,7 +2,7 @@
 import { openKv } from 'kvorum';
 
 // Connects to any node. openKv('./data') runs an embedded node instead.
-const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513', { strict: true });
+const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513');
 
 /** Adds a person, unless the name is taken. */
 async function add(name, born) {

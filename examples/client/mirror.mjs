@@ -5,7 +5,7 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { openKv } from 'kvorum';
 
-const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513', { strict: true });
+const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513');
 const range = { prefix: ['users'] };
 const file = 'users.json';
 

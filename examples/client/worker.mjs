@@ -6,7 +6,7 @@
  */
 import { openKv } from 'kvorum';
 
-const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513', { strict: true });
+const kv = await openKv(process.env.KVORUM_ENDPOINT ?? '127.0.0.1:4513');
 const end = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => end.abort());
 

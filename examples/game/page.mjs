@@ -13,7 +13,7 @@ async function start() {
 
   // The client calls `token` again before each token expires, and the live lists continue.
   const token = async () => (await post('token')).token;
-  const kv = await openKv({ endpoints, token, strict: true });
+  const kv = await openKv({ endpoints, token });
   Promise.all([showLeaderboard(kv, name), showInbox(kv, name)]).catch((error) => {
     $('#stopped').textContent = `Live updates have stopped, so reload the page. (${error.message})`;
   });

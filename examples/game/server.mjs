@@ -20,7 +20,6 @@ const kv = await openKv({
   endpoints: env.KV_ENDPOINTS,
   database,
   token: env.KV_TOKEN,
-  strict: true,
 });
 await setUp(kv);
 
