@@ -15,6 +15,7 @@ import type {
   RequestContext,
   ViewRead,
 } from '../ports/gateway.ts';
+import { requireWholeBlobs } from './blob-copies.ts';
 import type { Reading } from './holder-read.ts';
 import { KeptViews, type LentView } from './kept-views.ts';
 import { LocalReads, type WithStaleness } from './local-reads.ts';
@@ -222,6 +223,7 @@ export class ClientData {
     { deadline, holdMs, priority }: WriteOptions,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
+    if (command.kind === 'atomic') requireWholeBlobs(command);
     if (prefixes === undefined)
       return this.#write(command, { deadline, holdMs, user: undefined, priority });
     if (command.kind === 'atomic') prefixes.requireCommit(command);

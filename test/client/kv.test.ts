@@ -219,7 +219,8 @@ describe('a blob', () => {
   });
 
   test('cannot be forged with set', async () => {
-    await kv.set(['forged'], { blob: 2, bytes: 5 });
+    await expect(kv.set(['forged'], { blob: 2, bytes: 5 })).rejects.toThrow('getBlob');
+    await kv.set(['forged'], { blob: 2, bytes: 5, name: 'a' });
     await expect(kv.getBlob(['forged'])).rejects.toThrow(TypeError);
   });
 });

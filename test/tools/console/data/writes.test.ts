@@ -146,10 +146,10 @@ test("a blob's part is read-only, but a value that only resembles a header is no
   const { store, edit, entry } = await open();
   await store.setBlob(['b'], 'inline', Uint8Array.of(1));
   expect(await edit({ key: 'b/kvorum.blob/#0', text: '1' })).toMatchObject({ status: 400 });
-  await store.set(['k'], v8({ blob: 2, bytes: 5 }));
+  await store.set(['k'], v8({ blob: 2, bytes: 5, a: 1 }));
   expect(await entry('k')).toMatchObject({
     isBlob: false,
-    source: { text: '{"blob": 2, "bytes": 5}' },
+    source: { text: '{"blob": 2, "bytes": 5, "a": 1}' },
   });
 });
 
