@@ -9,7 +9,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
 import { hexOf } from './change-display.ts';
-import { warnOfSkippedIndex } from './index-ranges.ts';
+import { requireMeantRange } from './index-ranges.ts';
 import { parseKey } from './key-syntax.ts';
 import { encode, encodeRange } from './kv-context.ts';
 import { parseRange } from './range-syntax.ts';
@@ -72,9 +72,8 @@ export async function kvWatchList(
     ...encodeRange(range),
     ...rest,
   };
-  await warnOfSkippedIndex(context, range);
   for await (const page of context.client.watchList(query, { signal }))
-    await context.output.printSnapshot(page);
+    await context.output.printSnapshot(requireMeantRange(page));
   return exitCodes.interrupted;
 }
 
@@ -121,10 +120,10 @@ export type Selection = ReadOptions &
 export async function kvList(context: Context, selection: Selection): Promise<ExitCode> {
   let cursor = '';
   let readAt: ReadAt | undefined;
-  const request = await toListRequest(context, selection);
+  const request = toListRequest(selection);
   await context.output.beginList();
   for await (const chunk of context.client.list(request, perPage)) {
-    await context.output.printEntries(chunk.entries);
+    await context.output.printEntries(requireMeantRange(chunk).entries);
     ({ cursor, readAt } = chunk);
   }
   await context.output.endList(cursor, readAt);
@@ -132,7 +131,7 @@ export async function kvList(context: Context, selection: Selection): Promise<Ex
 }
 
 export async function kvCount(context: Context, selection: Selection): Promise<ExitCode> {
-  const count = await countEntries(context.client, await toListRequest(context, selection));
+  const count = await countEntries(context.client, toListRequest(selection));
   await context.output.printResult(String(count), { count });
   return exitCodes.done;
 }
@@ -143,14 +142,14 @@ export async function countEntries(
 ): Promise<number> {
   let count = 0;
   for await (const page of client.list({ ...request, keysOnly: true, countOnly: true }, perPage))
-    count += page.count ?? page.entries.length;
+    count += requireMeantRange(page).count ?? page.entries.length;
   return count;
 }
 
-async function toListRequest(context: Context, selection: Selection): Promise<ListSelector> {
+function toListRequest(selection: Selection): ListSelector {
   const { prefix, start, end, limit, cursor, ...rest } = selection;
   const range = parseRange({ prefix, start, end });
-  const request = {
+  return {
     ...encodeRange(range),
     ...(limit !== undefined && {
       limit: valueOf('--limit', parseInteger(limit, { min: 1, max: 2 ** 32 - 1 })),
@@ -158,7 +157,4 @@ async function toListRequest(context: Context, selection: Selection): Promise<Li
     ...(cursor !== undefined && { cursor }),
     ...rest,
   };
-  // Listing the indexes needs a quorum, which an eventual read must not.
-  if (selection.consistency !== 'eventual') await warnOfSkippedIndex(context, range);
-  return request;
 }

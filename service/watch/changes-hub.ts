@@ -352,7 +352,13 @@ export class ChangesHub implements ChangesPort {
   }
 
   #requireStored({ range }: ChangesParams): void {
-    const index = this.#deps.gateway.state.indexOfRange(range);
+    const { state } = this.#deps.gateway;
+    const skipped = state.findSkippedIndex(range);
+    if (skipped !== undefined)
+      throw new InvalidRequestError(
+        `The range has one bound inside index "${skipped}", so its feed would report unrelated entries; follow the prefix that the index covers, or use a live list`,
+      );
+    const index = state.indexOfRange(range);
     if (index === undefined) return;
     throw new InvalidRequestError(
       `Index "${index.name}" has no change feed or prefix watch; follow the prefix that it covers, or watch single keys of the index`,

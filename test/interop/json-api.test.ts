@@ -120,9 +120,15 @@ test('a response reports a duplicate, and a list that misses an index', async ()
 
   await call('PUT indexes/missed', { on: 'missing', fields: ['n'] });
   for (const more of ['', '&end=z', '&consistency=eventual'])
-    expect(await bodyOf(`GET list?start=missed/x${more}`)).toHaveProperty('warning');
+    expect(await statusOf(`GET list?start=missed/x${more}`)).toBe(400);
   await call('DELETE indexes/missed');
-  expect(await bodyOf('GET list?start=missed/x')).not.toHaveProperty('warning');
+  expect(await statusOf('GET list?start=missed/x')).toBe(200);
+});
+
+test("a blob's header is refused as a value", async () => {
+  const value = { blob: 2, bytes: 100_000 };
+  const { status, body } = await call('PUT keys/header', value);
+  expect([status, JSON.stringify(body)]).toEqual([400, expect.stringContaining('getBlob')]);
 });
 
 test('the versionstamp is the ETag of reads, writes and deletes', async () => {

@@ -143,8 +143,10 @@ export const readRoutes = {
       entries,
       cursor: output.nullable(output.text),
       readVersionstamp: output.hex,
-      warning: output.optional(output.text),
     }),
-    result: (page) => ({ ...page, cursor: page.cursor || undefined }),
+    result(page) {
+      requireValid(!page.warning, page.warning ?? '');
+      return { ...page, cursor: page.cursor || undefined };
+    },
   }),
 };

@@ -1,10 +1,10 @@
 /** The parts of a commit that name index keys: checks (Y-8), and mutations that write no key (Y-7). */
 import type { Slot } from '../../../base/brand.ts';
-import type { AtomicResult, Refusal } from '../../../api/model/index.ts';
+import { featureVersions, type AtomicResult, type Refusal } from '../../../api/model/index.ts';
 import type { FindRecord } from '../effects.ts';
 import type { AtomicCommand } from '../model/command.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from '../model/keyspace.ts';
-import { indexOfSpan } from './index-reads.ts';
+import { indexOfSpan, skippedIndexOf } from './index-reads.ts';
 import type { IndexSet } from './index-set.ts';
 import { readOnly } from './pointer-draft.ts';
 import { pointerKeyOfName } from './pointers.ts';
@@ -42,18 +42,25 @@ export function resolveChecks(
   return checks === command.checks ? command : { ...command, checks };
 }
 
-/** Refuses the deletion of a range that a list would read from an index. */
+/** Refuses the deletion of a range with a bound in an index. With only one, the range covers unrelated entries. */
 export function findRangeRefusal(
   command: AtomicCommand,
   slot: Slot,
   indexes: IndexSet,
+  clusterVersion: number,
 ): Refusal | undefined {
+  if (clusterVersion < featureVersions.refusedIndexRanges) return undefined;
   for (const mutation of command.mutations) {
     if (mutation.kind !== 'deleteRange') continue;
     const prefix = userDataPrefix(slot);
     const [start, end] = [prefix + textOfBytes(mutation.key), prefix + textOfBytes(mutation.end)];
     const index = indexOfSpan(indexes, { start, end });
     if (index !== undefined) return readOnly(index);
+    const skipped = skippedIndexOf(indexes, { start, end });
+    if (skipped !== undefined && clusterVersion >= featureVersions.refusedIndexBounds)
+      return {
+        message: `The range has one bound inside index "${skipped.name}", so it would delete unrelated entries; list the index with withPrimaryKey, and delete those keys`,
+      };
   }
   return undefined;
 }

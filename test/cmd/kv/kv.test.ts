@@ -280,33 +280,32 @@ describe('list and count', () => {
   });
 });
 
-test('a range inside an index is not deleted, and a list that leaves the index warns', async () => {
-  const { context, client, io } = open();
+test('a range with a bound in an index is not deleted', async () => {
+  const { context, client } = open();
   client.definitions.set('default', { indexes: [{ name: 'by', state: 'ready' }], schedules: [] });
   const [start, end] = [
     ['by', 'a'],
     ['by', 'b'],
   ];
-  for (const range of [{ prefix: ['by'] }, { start, end }, { start }, { end }]) {
+  for (const range of [
+    { prefix: ['by'] },
+    { start, end },
+    { start },
+    { end },
+    { start, end: ['z'] },
+    { start: ['a'], end },
+  ]) {
     for (const consent of [{ dryRun: true }, { yes: true }])
       await expect(kvDeleteRange(context, range, consent)).rejects.toThrow('read-only');
   }
-  await kvDeleteRange(context, { start: ['a'], end: ['c'] }, { yes: true });
+  await kvDeleteRange(context, { start: ['a'], end: ['by'] }, { yes: true });
   expect(client.writes).toHaveLength(1);
-  await kvList(context, { ...everything, prefix: 'by/', start: 'by/a' });
-  expect(io.stderr).not.toContain('warning');
-  await kvList(context, { ...everything, start: 'by/a' });
-  expect(io.stderr).toContain('give by/ as the prefix');
 });
 
-test.each([
-  ['by/a', 'z', true],
-  ['a', 'by/a', true],
-  ['by/a', 'by/b', false],
-  ['a', 'by', false],
-])('a list from %s to %s warns of an index: %s', async (start, end, warns) => {
-  const { context, client, io } = open();
-  client.definitions.set('default', { indexes: [{ name: 'by', state: 'ready' }], schedules: [] });
-  await kvList(context, { ...everything, start, end });
-  expect(io.stderr.includes('give by/ as the prefix')).toBe(warns);
+test.each([kvList, kvCount])('a range that leaves an index is refused by %o', async (read) => {
+  const { context, client } = open();
+  client.list = async function* () {
+    yield await Promise.resolve({ entries: [], cursor: '', warning: 'It reaches beyond index' });
+  };
+  await expect(read(context, { ...everything, start: 'by/a' })).rejects.toThrow('beyond index');
 });

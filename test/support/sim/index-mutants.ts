@@ -1,5 +1,6 @@
 /** Mutants of indexes. */
 import type { SimMutant } from './apply-mutant.ts';
+import { underFaults } from './stages.ts';
 
 export const indexMutants: readonly SimMutant[] = [
   {
@@ -97,6 +98,15 @@ export const indexMutants: readonly SimMutant[] = [
     replace: `''`,
     indexes: true,
     seedsMax: 100,
+  },
+  {
+    rule: 'Y-7: a range with one bound in an index is deleted',
+    file: 'storage/kv/indexes/index-checks',
+    find: `skipped !== undefined`,
+    replace: `false`,
+    indexes: true,
+    stage: underFaults([]),
+    seedsMax: 20,
   },
   {
     rule: 'Y-8: a check takes every index key as absent',

@@ -40,6 +40,7 @@ type CommandOf<Kind> = Extract<Command, { readonly kind: Kind }>;
 export class IndexModel {
   readonly #entries: Entries;
   #newestId = 0;
+  #clusterVersion = 1;
   all: readonly ModelIndex[] = [];
   builtCount = 0;
   failedCount = 0;
@@ -56,6 +57,8 @@ export class IndexModel {
     isLive: (slot: number) => boolean,
   ): string | undefined {
     this.#drop(({ slot }) => !isLive(slot));
+    if (command?.kind === 'raiseClusterVersion' && command.term === term)
+      this.#clusterVersion = Math.max(this.#clusterVersion, command.version);
     if (command?.kind === 'advanceIndex' && command.term === term) this.#advance(command);
     if (command?.kind !== 'createIndex' && command?.kind !== 'dropIndex') return undefined;
     if (!isLive(command.database)) return 'rejected';
@@ -155,6 +158,14 @@ export class IndexModel {
       ({ root, failedKeys }) =>
         key.startsWith(root) && !failedKeys.some((each) => each.startsWith(root)),
     );
+  }
+
+  /** Returns true if the deletion of a range is refused for a bound under an index's name (Y-7). */
+  refusesRange(start: string, end: string): boolean {
+    const [first, last] = [this.findByKey(start), this.findByKey(end)];
+    // The end is exclusive, so an index's bare name lies before the index.
+    if (start >= end || (first === undefined && (last?.root ?? end) === end)) return false;
+    return this.#clusterVersion >= (first === last ? 4 : 7);
   }
 
   /** Returns the key of the entry that a check of `key` refers to (Y-8). */

@@ -63,6 +63,8 @@ const groupedPeople = [
   ...ids.slice(1).map((id) => keyOf('people', id < '6' ? 'x' : 'y', id)),
 ];
 const points = ids.slice(0, 5).map((id) => keyOf('points', id));
+/** Before, inside and after the indexes (Y-7). */
+const bounds = [keyOf('p'), keyOf('p_email', '5'), keyOf('p_tag', 'x'), keyOf('people', '1')];
 const emails = [...ids, 'a', 'b'].map((id) => `${id}@`);
 const words = ['x', 'y', 'z'];
 
@@ -192,7 +194,7 @@ export class IndexScript implements Script {
 
   #deleteRange(): Mutation {
     const random = this.#random;
-    const keys = pick(random, [this.#people, this.#people, points]);
+    const keys = pick(random, [this.#people, this.#people, this.#people, points, points, bounds]);
     const [start = '', last = ''] = chance(random, 0.1)
       ? [keyOf('p'), keyOf('q')]
       : [pick(random, keys), pick(random, keys)].toSorted();

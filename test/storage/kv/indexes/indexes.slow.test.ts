@@ -403,7 +403,7 @@ test.each(['expiry', 'range'])('a build and a removal by %s split heavy steps', 
   expect([...(await stored('d')), ...(await stored('p'))]).toEqual([]);
 });
 
-test('from version 4, a range deletion under the name refuses its commit', async () => {
+test('from version 4, a range deletion under the name refuses its commit, and from 7 one bound does', async () => {
   const { driven, pointers } = await open({});
   const commit = (id: number, end: KeyPart[]) => {
     const range = {
@@ -416,7 +416,10 @@ test('from version 4, a range deletion under the name refuses its commit', async
   expect(commit(1, ['by', 'z'])).toMatchObject(committed);
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
   expect(commit(2, ['by', 'z'])).toEqual({ kind: 'rejected', message: saying('read-only') });
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   expect(commit(3, ['c'])).toMatchObject(committed);
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 7 });
+  expect(commit(4, ['c'])).toEqual({ kind: 'rejected', message: saying('one bound') });
   expect(await pointers()).toHaveLength(2);
 });
 

@@ -82,9 +82,14 @@ export class KvModel {
     const isSetting = command.mutations.some(({ kind }) => kind === 'set');
     if (full !== undefined && isSetting && command.isPartial !== true)
       return { kind: 'rejected', code: full };
-    const checked = command.checks.map(({ key }) =>
-      this.indexes.findByKey(modelKey(command.database, textOf(key))),
-    );
+    const stored = (key: Uint8Array): string => modelKey(command.database, textOf(key));
+    for (const each of command.mutations)
+      if (
+        each.kind === 'deleteRange' &&
+        this.indexes.refusesRange(stored(each.key), stored(each.end))
+      )
+        return { kind: 'rejected', code: 'MUTATION_REJECTED' };
+    const checked = command.checks.map(({ key }) => this.indexes.findByKey(stored(key)));
     if (checked.some((each) => each !== undefined && each.state !== 'ready'))
       return { kind: 'rejected', code: 'INDEX_NOT_READY' };
     const failedChecks = this.failedChecks(command);
