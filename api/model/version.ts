@@ -123,6 +123,9 @@ export const featureVersions = {
   freedKeys: 6,
   /** The commit of an inline blob stores an uploaded blob, whose chunks go with its key. A load step may have many blobs. */
   wholeBlobs: 6,
+
+  /** A range deletion with only one bound in an index is refused (Y-7). */
+  refusedIndexBounds: 7,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

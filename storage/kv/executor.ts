@@ -264,8 +264,8 @@ export class Executor {
       );
       return { result, writes: this.#trackSeparate(now) };
     }
-    if (hasIndexes && this.version.current >= featureVersions.refusedIndexRanges) {
-      const readOnly = findRangeRefusal(command, slot, this.indexes.set);
+    if (hasIndexes) {
+      const readOnly = findRangeRefusal(command, slot, this.indexes.set, this.version.current);
       if (readOnly !== undefined) return refused(readOnly);
     }
     const resolved = hasIndexes
