@@ -40,7 +40,7 @@ Examples:
   kvorum up --no-console
 
 To add a read replica to a running cluster:
-  kvorum start --replica --join 127.0.0.1:4514 --region asia --token-file kvorum-data/token --http 127.0.0.1:4612 --grpc 127.0.0.1:4613 --peer 127.0.0.1:4614`;
+  kvorum start --replica --join 127.0.0.1:4514 --region asia --http 127.0.0.1:4612 --grpc 127.0.0.1:4613 --peer 127.0.0.1:4614`;
 
 export const databaseHelp = `
 Databases are isolated from each other. The database "default" always exists.
@@ -75,8 +75,9 @@ Examples:
   kvorum db drop shop --yes`;
 
 export const tokenHelp = `
-A token grants read-write or read-only access to one database; an admin token grants access to everything. Once an
-admin token exists, the gRPC port requires a token from every caller. The cluster stores only each token's SHA-256.
+A token grants read-write or read-only access to one database; an admin token grants access to everything. A node
+requires a token if it listens beyond loopback or has a token file, and once an admin token has been created. Without
+an admin token, run kvorum token reset-admin on a node's host. The cluster stores only each token's SHA-256.
 
 Examples:
   kvorum token create --db shop --label ci
@@ -84,8 +85,7 @@ Examples:
   kvorum token revoke 0123456789abcdef`;
 
 export const tokenCreateHelp = `
-The token is random, unless --from-file holds it (at least 12 characters). Your own token, if the cluster requires one,
-comes from KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN. Without --from-file, --token-file too holds the token to create.
+The token is random, unless --from-file holds it (at least 12 characters). --token-file holds your own token, as in every command.
 --output raw prints only the generated token.
 
 Examples:

@@ -29,7 +29,6 @@ import {
 import type { GlobalOptions, RawGlobalOptions } from './common/global-options.ts';
 import { isReadOnly, pathOf } from './common/hints.ts';
 import { needsSudo, withHostDefaults } from './common/host-defaults.ts';
-import type { HostDefaults } from './common/host-defaults.ts';
 import { indexCommand } from './index/index-commands.ts';
 import { decodeStoredKey } from './kv/key-syntax.ts';
 import { kvCommand } from './kv/kv-commands.ts';
@@ -126,8 +125,6 @@ class ProgramRun {
   writes = false;
   /** What the command changes, if `writes` is true. */
   change: Change = 'entries';
-  /** True if `--token-file` does not authenticate the command. */
-  makesToken = false;
   writesOnce = false;
 
   constructor(deps: ProgramDeps) {
@@ -345,20 +342,15 @@ class ProgramRun {
       });
   }
 
-  readonly #run: Run = async (command, action, { onInterrupt, makesToken = false } = {}) => {
+  readonly #run: Run = async (command, action, { onInterrupt } = {}) => {
     const { io, clock, openClient } = this.#deps;
     const raw = command.optsWithGlobals<RawGlobalOptions>();
-    const { tokenFile: _, ...withoutToken } = raw;
-    const given: HostDefaults = makesToken ? withoutToken : raw;
-    const { tokenFile, ...connection } = isOffline(command)
-      ? given
-      : await withHostDefaults(given, io);
-    const offline = this.#offlineContext(command, { ...raw, ...connection });
+    const given = isOffline(command) ? raw : await withHostDefaults(raw, io);
+    const offline = this.#offlineContext(command, given);
     const { options } = offline;
     const { endpoints, timeoutMs, database, caFile } = options;
-    this.makesToken = makesToken;
     this.writesOnce = !isReadOnly(command) && oneCommit.test(pathOf(command));
-    const token = await findClientToken(tokenFile, io);
+    const token = await findClientToken(options.tokenFile, io);
     const tls = await readTlsTrust(caFile, io);
     if (!isOffline(command)) requireTlsForCa(options, token, io);
     const client = openClient({ endpoints, timeoutMs, database, token, tls });

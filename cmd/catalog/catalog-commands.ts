@@ -1,5 +1,5 @@
 /** Declares the `db` and `token` commands. */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { collect } from '../common/collect.ts';
 import type { Run } from '../common/context.ts';
 import {
@@ -109,27 +109,16 @@ export function tokenCommand(run: Run): Command {
           command: Command,
         ) => {
           const { readOnly: isReadOnly = false, admin: isAdmin = false, label, fromFile } = raw;
-          await run(
-            command,
-            async (context) => {
-              const { database, tokenFile } = context.options;
-              const exitCode = await createToken(context, {
-                database,
-                isReadOnly,
-                isAdmin,
-                label,
-                prefixes: raw.prefix ?? [],
-                expiry: raw,
-                tokenFile: fromFile ?? tokenFile,
-              });
-              // After the success, so that stderr of a failure is still one JSON object.
-              if (fromFile === undefined && tokenFile !== undefined)
-                context.output.note(
-                  `warning: the token in ${tokenFile} is now registered: in this command, --token-file is not your own token; write --from-file for a token to register, and KVORUM_TOKEN_FILE for your own`,
-                );
-              return exitCode;
-            },
-            { makesToken: fromFile === undefined },
+          await run(command, (context) =>
+            createToken(context, {
+              database: context.options.database,
+              isReadOnly,
+              isAdmin,
+              label,
+              prefixes: raw.prefix ?? [],
+              expiry: raw,
+              fromFile,
+            }),
           );
         },
       ),
@@ -144,7 +133,7 @@ export function tokenCommand(run: Run): Command {
       .description('revoke a token')
       .argument('<id>', 'token id, as shown by kvorum token list')
       .option('--dry-run', 'show what would happen without doing it')
-      .option('--yes', 'skip the confirmation prompt for the last admin token')
+      .addOption(new Option('--yes').hideHelp())
       .action(withConfirmation(run, revokeToken)),
   );
   return token;

@@ -3,7 +3,6 @@ import { formatShortTime } from '../../base/format.ts';
 import type { TokenScope } from '../../api/model/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
-import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
 import { requireDatabase } from '../common/database-names.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
@@ -22,7 +21,7 @@ export type CreateTokenOptions = {
   readonly prefixes: readonly string[];
   readonly expiry: RawExpiry;
   /** File with the token to create. If undefined, a random token is generated. */
-  readonly tokenFile: string | undefined;
+  readonly fromFile: string | undefined;
 };
 
 export async function createToken(
@@ -30,7 +29,7 @@ export async function createToken(
   request: CreateTokenOptions,
 ): Promise<ExitCode> {
   const { client, output, io, randomBytes, options, clock, onSending } = context;
-  const { isAdmin, isReadOnly, label, database, tokenFile } = request;
+  const { isAdmin, isReadOnly, label, database, fromFile } = request;
   const scope = parseScope(request, clock.wall());
   if (isAdmin && scope !== undefined)
     throw new UsageError('--admin cannot be combined with --prefix or an expiry');
@@ -39,9 +38,9 @@ export async function createToken(
       '--admin cannot be combined with --read-only or --db: an admin token has full access',
     );
   }
-  const given = tokenFile === undefined ? undefined : await readTokenFile(tokenFile, io);
+  const given = fromFile === undefined ? undefined : await readTokenFile(fromFile, io);
   const problem = given === undefined ? undefined : findTokenProblem(given);
-  if (problem !== undefined) throw new UsageError(`${tokenFile ?? ''}: ${problem}`);
+  if (problem !== undefined) throw new UsageError(`${fromFile ?? ''}: ${problem}`);
   const token = given ?? generateToken(randomBytes);
   const newId = Buffer.from(randomBytes(8)).toString('hex');
   const tokenKind = isAdmin ? 'admin' : isReadOnly ? 'readOnly' : 'full';
@@ -109,11 +108,10 @@ export async function listTokens({ client, output, options }: Context): Promise<
   return exitCodes.done;
 }
 
-/** Asks for confirmation before revoking the last admin token, because the gRPC port is then open. */
 export async function revokeToken(
-  { client, output, options, io, onSending }: Context,
+  { client, output, options, onSending }: Context,
   id: string,
-  { yes, dryRun }: { readonly yes: boolean; readonly dryRun: boolean },
+  { dryRun }: { readonly dryRun: boolean },
 ): Promise<ExitCode> {
   if (!/^[0-9a-f]{16}$/.test(id)) {
     // The argument may be the token itself, so the error must not quote it.
@@ -127,18 +125,10 @@ export async function revokeToken(
       code: 'TOKEN_NOT_FOUND',
     });
   }
-  const isLast =
-    token?.kind === 'admin' &&
-    (await client.catalog.tokens({ database: '', limit: 2 })).length === 1;
-  const preview = isLast
-    ? `revoke the last admin token ${id}, giving full access to anyone who can reach the gRPC port`
-    : `revoke token ${id}`;
+  const preview = `revoke token ${id}`;
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
     return exitCodes.done;
-  }
-  if (isLast && !yes) {
-    await requireConfirmation(io, { preview, effect: 'turns off authentication on the gRPC port' });
   }
   onSending('catalog');
   await client.catalog.revokeToken(id);

@@ -31,7 +31,5 @@ export type Run = (
   how?: {
     /** Handles Ctrl-C, which is otherwise a failure. Returns the exit code, or undefined to keep running. */
     readonly onInterrupt?: () => number | undefined;
-    /** `--token-file` holds the token to create, not the caller's. */
-    readonly makesToken?: boolean;
   },
 ) => Promise<void>;

@@ -103,7 +103,6 @@ type FailureOptions = {
   readonly writes: boolean;
   /** Defaults to 'entries'. */
   readonly change?: Change;
-  readonly makesToken?: boolean;
   /** True if the command writes in one commit, so that a request which was not applied leaves nothing half done. */
   readonly writesOnce?: boolean;
 };
@@ -132,7 +131,7 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
 
 function describeKvorumError(error: KvorumError, options: FailureOptions): Failure {
   const { code, outcome } = error;
-  const message = messageOf(error, options);
+  const message = messageOf(error);
   const { exit = error.retryable ? 'unavailable' : 'otherError' } = statusesOf(code);
   // Of the errors that end a node, only damage has its own exit code in a command too.
   const exitCode = exitCodes[code === 'CORRUPTION' ? 'corruption' : exit];
@@ -157,24 +156,18 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
 }
 
 function hintFor({ code, outcome }: Failure, options: FailureOptions): string | undefined {
-  if (options.makesToken === true && (code === 'UNAUTHENTICATED' || code === 'ALREADY_EXISTS'))
-    return 'with --from-file, --token-file is your own token';
   if (!['NO_LEADER', 'DEADLINE_EXCEEDED', 'OUTCOME_UNKNOWN'].includes(code)) return undefined;
   const isUnwritten = options.writesOnce === true && outcome !== 'unknown';
   return `${isUnwritten ? 'nothing was written; ' : ''}to find the cause, run kvorum doctor`;
 }
 
-function messageOf(error: KvorumError, { makesToken = false }: FailureOptions): string {
+function messageOf(error: KvorumError): string {
   const { code, message } = error;
-  const advice = makesToken
-    ? 'here --token-file names the token to create, so give your own in KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN'
-    : 'pass --token-file, or set KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN';
-  if (code === 'ALREADY_EXISTS' && makesToken) return `${message} (${advice})`;
   // The client library's message describes its internals.
   if (code === 'DEADLINE_EXCEEDED') return 'the request timed out; use --timeout to wait longer';
   if (code === 'UNAUTHENTICATED') {
     // Replaces the server's hint about the request header with one about the command line.
-    return `${withoutHeaderHint(message)}; ${advice}`;
+    return `${withoutHeaderHint(message)}; pass --token-file, or set KVORUM_TOKEN_FILE or DENO_KV_ACCESS_TOKEN`;
   }
   if (code === 'UNREACHABLE' && startingNodeOf(error) === undefined)
     return `${message}; check that the node is running and that --endpoint is correct`;

@@ -9,8 +9,9 @@ import { resolve } from 'node:path';
 import type { TlsIdentity } from '../../net/index.ts';
 import type { GrpcServerKind, PeerCredentials } from '../../rpc/index.ts';
 import { latestClusterVersion } from '../../api/model/index.ts';
+import { localClusterVariable } from '../../tools/launcher/index.ts';
 import { memoryBudgetBytesMin } from '../../base/memory-budget.ts';
-import { isWildcardHost, parseAddress } from '../input/address.ts';
+import { formatAddress, isBeyondLoopback, isWildcardHost, parseAddress } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 import { parseBoolean, parseChoice } from '../input/choice.ts';
 import { dayMs, parseDuration } from '../input/duration.ts';
@@ -89,12 +90,14 @@ export type NodeConfig = {
   readonly tokenFile: string | undefined;
   /** SHA-256 of that token, set once the file is read. The token itself is not kept. */
   readonly tokenHash?: string | undefined;
-  /** The same for an admin token. If it is set, this node's gRPC port always requires a token. */
+  /** The same for an admin token. */
   readonly adminTokenFile?: string | undefined;
   readonly adminTokenHash?: string | undefined;
   /** The same for the token that opens only `/metrics`. */
   readonly metricsTokenFile?: string | undefined;
   readonly metricsTokenHash?: string | undefined;
+  /** See `localClusterVariable`. */
+  readonly isLocalCluster?: true | undefined;
   /** See cmd/serve/watchdog.ts. 0 disables it. */
   readonly watchdogMs?: number | undefined;
   /** Requests that take at least this long are logged. 0 disables that. */
@@ -158,6 +161,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   }
   const joins = reader.has('join');
   const { peerCredentialPaths, peerAcceptsClearText } = readPeerSecurity(reader);
+  if (peerCredentialPaths === undefined) requireLoopback(reader, peer);
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
   const mayBootstrap = reader.read('bootstrap', parseBoolean, byDefault('true'));
   const bootstrapMarker = reader.readPath('bootstrap-marker');
@@ -244,6 +248,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     tokenFile: tokenFile === undefined ? undefined : resolve(tokenFile),
     adminTokenFile: adminTokenFile === undefined ? undefined : resolve(adminTokenFile),
     metricsTokenFile: metricsTokenFile === undefined ? undefined : resolve(metricsTokenFile),
+    isLocalCluster: sources.environment[localClusterVariable] === '1' || undefined,
     watchdogMs,
     slowRequestMs,
     logLevel,
@@ -308,6 +313,16 @@ export function readPeerSecurity(
     peerCredentialPaths: { secretPath, certificates },
     peerAcceptsClearText: allowsClearText === true,
   };
+}
+
+/** Whoever reaches a peer port without a credential can join the cluster, and gets all data. */
+function requireLoopback(reader: SettingReader, peer: Address | undefined): void {
+  if (peer === undefined || !isBeyondLoopback(peer)) return;
+  reader.report(
+    `peer: ${formatAddress(peer)} needs a credential, or any host could join the cluster and read all data. ` +
+      'Run "openssl rand -base64 32 > cluster-secret", and give every node that file as cluster-secret-file. ' +
+      'In a running cluster, also set peer-allow-clear-text until all nodes have the secret',
+  );
 }
 
 /** `HOST` has the default port, and `:PORT` means every interface. */

@@ -36,7 +36,8 @@ export const nodeSettings: readonly {
   {
     name: 'grpc',
     argument: '<host:port>',
-    description: 'gRPC listen address (default: 127.0.0.1:4513)',
+    description:
+      'gRPC listen address; beyond loopback, every call needs a token (default: 127.0.0.1:4513)',
   },
   {
     name: 'grpc-server',
@@ -54,7 +55,8 @@ export const nodeSettings: readonly {
   {
     name: 'peer',
     argument: '<host:port>',
-    description: 'peer listen address (default: 127.0.0.1:4514)',
+    description:
+      'peer listen address; beyond loopback, it needs a peer credential (default: 127.0.0.1:4514)',
   },
   {
     name: 'cluster-secret-file',
@@ -219,17 +221,19 @@ export const nodeSettings: readonly {
   {
     name: 'token-file',
     argument: '<file>',
-    description: 'file with an access token for the default database',
+    description:
+      'file with an access token for the default database; every call then needs a token',
   },
   {
     name: 'admin-token-file',
     argument: '<file>',
-    description: 'file with an admin token; the gRPC port then always requires a token',
+    description: 'file with an admin token; every call then needs a token',
   },
   {
     name: 'metrics-token-file',
     argument: '<file>',
-    description: 'file with a token that only opens /metrics (default: it needs an admin token)',
+    description:
+      'file with a token that only opens /metrics; every call then needs a token (default: /metrics needs an admin token)',
   },
   {
     name: 'watchdog-timeout',

@@ -1,5 +1,5 @@
 /** Reads and formats network addresses: `host:port`, with an IPv6 host in brackets. */
-import { isIP, isIPv6 } from 'node:net';
+import { BlockList, isIP, isIPv6 } from 'node:net';
 import type { Parsed } from './parsed.ts';
 
 export type Address = { readonly host: string; readonly port: number };
@@ -46,4 +46,14 @@ export function formatAddress({ host, port }: Address): string {
 /** True for a host that means "every interface". A node can listen on it, but cannot be reached at it. */
 export function isWildcardHost(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
+}
+
+/** True if other hosts may reach a listener. A host name other than `localhost` may resolve to anything. */
+export function isBeyondLoopback({ host }: Address): boolean {
+  const family = isIP(host);
+  if (family === 0) return host.toLowerCase() !== 'localhost';
+  const loopback = new BlockList();
+  loopback.addSubnet('127.0.0.0', 8);
+  loopback.addAddress('::1', 'ipv6');
+  return !loopback.check(host, family === 6 ? 'ipv6' : 'ipv4');
 }

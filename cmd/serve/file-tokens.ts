@@ -43,6 +43,11 @@ export class FileTokens {
     return [...this.#current.values()].some(({ keeper }) => keeper.isCreating(hash));
   }
 
+  /** Returns true if one of the files has this token. */
+  holds(hash: string): boolean {
+    return [...this.#current.values()].some((token) => token.hash === hash);
+  }
+
   stop(): void {
     this.#isStopped = true;
     for (const stop of this.#stopWatches) stop();

@@ -22,6 +22,7 @@ import {
 } from './node-warnings.ts';
 import type { UnusableCredentials } from '../config/credential-files.ts';
 import { FileTokens } from './file-tokens.ts';
+import { isBeyondLoopback } from '../input/address.ts';
 import { reloadInput } from '../process-io.ts';
 import { asClusterId } from '../../base/brand.ts';
 
@@ -114,8 +115,8 @@ export function startAccess(
     hasLease: () => gateway.tryLeaseRead() !== undefined,
     expectsLeader: () =>
       gateway.leaderAddress !== undefined || clock.monotonic() < leaderExpectedUntil,
-    // After a repair there is no hash if the file has become unusable.
-    isAlwaysClosed: config.adminTokenFile !== undefined || config.adminTokenHash !== undefined,
+    isAlwaysClosed: requiresToken(config),
+    localCluster: config.isLocalCluster && { isOwnToken: (hash) => fileTokens.holds(hash) },
     tokenCacheBytes: memorySizes(config.memoryBudgetBytes).tokenCacheBytes,
     isCreating: (hash) => fileTokens.isCreating(hash),
     refreshKeys: async (issuer) => await issuerKeys.refreshForToken(issuer),
@@ -124,13 +125,15 @@ export function startAccess(
     clock,
   });
   if (!access.isClosed) {
-    logger.info({}, 'the gRPC port needs no authentication until an admin token exists');
+    logger.info(
+      {},
+      'the gRPC port admits callers on this machine without a token, until an admin token exists',
+    );
   }
   const { nodeId } = parts.status();
   const warnings = (): readonly NodeWarning[] => {
     const open = findOpenPorts(config, {
       peerClearText: config.peerAcceptsClearText,
-      grpcOpen: access.isOpen,
       clientClearText: config.tls === undefined,
     });
     const listed = parts.node.status().membership.members.get(nodeId);
@@ -154,4 +157,11 @@ export function startAccess(
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
     onBodyDropped: makeDroppedBodyHandler(access),
   };
+}
+
+/** A proxy or a tunnel may forward a port on loopback, so an operator who sets a token must get no open port beside it. */
+export function requiresToken(config: NodeConfig): boolean {
+  const { grpc, tokenFile, adminTokenFile, metricsTokenFile, isLocalCluster } = config;
+  if (isBeyondLoopback(grpc) || adminTokenFile !== undefined) return true;
+  return isLocalCluster !== true && (tokenFile ?? metricsTokenFile) !== undefined;
 }

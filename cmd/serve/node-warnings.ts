@@ -1,52 +1,28 @@
-/** Operator warnings for the log and `status`, such as unprotected ports that listen beyond loopback. */
+/** Operator warnings for the log and `status`, such as ports without TLS that listen beyond loopback. */
 import type { IssuerKeys } from '../../service/index.ts';
-import { BlockList, isIP } from 'node:net';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
 import type { UnusableCredentials } from '../config/credential-files.ts';
-import { formatAddress } from '../input/address.ts';
+import { formatAddress, isBeyondLoopback } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 
 const checkIntervalMs = 1000;
 
-const loopback = new BlockList();
-loopback.addSubnet('127.0.0.0', 8);
-loopback.addAddress('::1', 'ipv6');
-
-/** A host name other than `localhost` may resolve to anything, so it counts as exposed. */
-function isExposed({ host }: Address): boolean {
-  const family = isIP(host);
-  if (family === 0) return host.toLowerCase() !== 'localhost';
-  return !loopback.check(host, family === 6 ? 'ipv6' : 'ipv4');
-}
-
 export function findOpenPorts(
   { http, grpc, peer }: Readonly<Record<'http' | 'grpc' | 'peer', Address>>,
-  is: {
-    readonly peerClearText: boolean;
-    readonly grpcOpen: boolean;
-    readonly clientClearText: boolean;
-  },
+  is: { readonly peerClearText: boolean; readonly clientClearText: boolean },
 ): NodeWarning[] {
   const warnings: NodeWarning[] = [];
-  if (is.peerClearText && isExposed(peer)) {
+  if (is.peerClearText && isBeyondLoopback(peer)) {
     warnings.push({
       code: 'PEER_PORT_OPEN',
       message:
         `the peer port ${formatAddress(peer)} accepts unauthenticated connections: anyone who reaches it can join, ` +
-        'read every database and create tokens. Start every node with --cluster-secret-file and without --peer-allow-clear-text',
+        'read every database and create tokens. Once every node has the peer credential, restart each node without --peer-allow-clear-text',
     });
   }
-  if (is.grpcOpen && isExposed(grpc)) {
-    warnings.push({
-      code: 'GRPC_PORT_OPEN',
-      message:
-        `the gRPC port ${formatAddress(grpc)} requires no token: anyone who reaches it can read, write and ` +
-        'administer the cluster. Run kvorum token create --admin, or start every node with --admin-token-file',
-    });
-  }
-  const clear = is.clientClearText ? [http, grpc].filter(isExposed) : [];
+  const clear = is.clientClearText ? [http, grpc].filter(isBeyondLoopback) : [];
   if (clear.length > 0) {
     warnings.push({
       code: 'CLIENT_PORT_CLEAR_TEXT',

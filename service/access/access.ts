@@ -3,9 +3,9 @@
  * the catalog changes or its token expires: the fast path costs one lookup, and a revoked token fails as soon as this
  * node applies the revocation.
  *
- * The gRPC port is open until the cluster has an admin token, unless the node was started with one. A node that has
- * just joined cannot know whether one exists, and any node but the leaseholder may lag behind a new token, signing key
- * or database. Such a node catches up before it refuses, because clients treat a refusal as final.
+ * The gRPC port admits callers without a token until the node's settings or the catalog close it. A node that has just
+ * joined does not know the catalog, and any node but the leaseholder may lag behind a new token, signing key or
+ * database. Such a node catches up before it refuses, because clients treat a refusal as final.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -83,8 +83,10 @@ export type CatalogAccessDeps = Pick<
   readonly hasLease: () => boolean;
   /** Returns true if the node knows a leader or has just started, so that catching up is worth the wait. */
   readonly expectsLeader?: () => boolean;
-  /** The node has an admin token file: it requires a token whatever the catalog holds. */
+  /** The node's settings require a token, whatever the catalog holds. */
   readonly isAlwaysClosed?: boolean;
+  /** Present on a node of `kvorum up`. While the gRPC port is open, the token of `up` opens as much as no token. */
+  readonly localCluster?: { readonly isOwnToken: (hash: string) => boolean } | undefined;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
   /** See `tokenTime`. Default: the later of this node's clock and log time. */
@@ -237,7 +239,10 @@ export class CatalogAccess implements AccessControl, CallGuard {
 
   /** True if the caller may administer the cluster. Others get `status` too; see `RequiredAccess`. */
   mayAdminister(credentials: Credentials): boolean {
-    return (this.isOpen && this.isCurrent) || this.isAdmin(credentials);
+    if (this.isAdmin(credentials)) return true;
+    const hasNoLimits =
+      credentials.authorization === undefined || this.#isOwnToken(this.holderOf(credentials));
+    return hasNoLimits && this.isOpen && this.isCurrent;
   }
 
   idOf(database: DatabaseNumber): string | undefined {
@@ -409,7 +414,8 @@ export class CatalogAccess implements AccessControl, CallGuard {
         : undefined;
     if (rules === httpRules) requireBearer(authorization);
     if (authorization === undefined) {
-      if (this.isClosed) throw new UnauthenticatedError(tokenMissing);
+      if (this.isClosed)
+        throw new UnauthenticatedError(`${tokenMissing}${this.#adminHint}${headerHint}`);
       if (!this.#hasState) return undecided;
       return isData(need) ? this.#choose(undefined, database, asked) : defaultAccess;
     }
@@ -427,7 +433,8 @@ export class CatalogAccess implements AccessControl, CallGuard {
     // Status stays available, to show why a node does not catch up.
     if (stage === 'arrived' && need !== 'status' && this.#isReplaying()) return undefined;
     if (isData(need)) return this.#choose(holder, database, asked);
-    if (this.#isConfined(holder, need)) throw new PermissionDeniedError(adminNeeded);
+    if (this.#isConfined(holder, need))
+      throw new PermissionDeniedError(`${adminNeeded}${this.#adminHint}`);
     return defaultAccess;
   }
 
@@ -453,10 +460,24 @@ export class CatalogAccess implements AccessControl, CallGuard {
     throw deniedDatabase(need, name);
   }
 
-  /** An open gRPC port confines only narrowed tokens: any caller could reach more by omitting the token. */
+  /** Returns true if the caller may use only its own database. */
   #isConfined(holder: Holder | undefined, need: RequiredAccess): boolean {
     if (isAdmin(holder)) return false;
-    return holder?.prefixes !== undefined || rulesOf(need) === httpRules || this.isClosed;
+    if (rulesOf(need) === httpRules || this.isClosed) return true;
+    return holder !== undefined && !this.#isOwnToken(holder);
+  }
+
+  #isOwnToken(holder: Holder | undefined): boolean {
+    if (holder === undefined || !('stored' in holder) || holder.prefixes !== undefined)
+      return false;
+    return this.#deps.localCluster?.isOwnToken(holder.stored.hash) === true;
+  }
+
+  /** Without an admin token, a refused operator has no other way in. */
+  get #adminHint(): string {
+    if (this.isOpen) return ', or no token';
+    if (this.#deps.catalog().hasAdminToken) return '';
+    return ` (on a node's host, "kvorum token reset-admin" creates an admin token)`;
   }
 
   #findDatabase(name: string, need: RequiredAccess): number | undefined {
@@ -507,7 +528,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
   }
 }
 
-const tokenMissing = `this cluster requires a token${headerHint}`;
+const tokenMissing = 'this cluster requires a token';
 const adminNeeded =
   'the token only grants access to the data of one database; this needs an admin token';
 

@@ -84,16 +84,6 @@ test.each([
   expect(stderr).not.toContain('nothing was written');
 });
 
-test('token create warns that --token-file is the token to register', async () => {
-  expect(await kvorum('token create --token-file new')).toMatchObject({
-    code: 0,
-    stderr: expect.stringMatching(/^warning: .*--from-file/),
-  });
-  expect((await kvorum('token create --from-file new --token-file new')).stderr).toBe('');
-  failWith('UNAUTHENTICATED');
-  expect((await kvorum('token create --token-file new')).stderr).toContain('--from-file');
-});
-
 test.each([
   ['kv get --db ', 'shop'],
   ['status --db=', 'shop'],

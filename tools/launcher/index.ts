@@ -15,6 +15,7 @@ export {
   buildRoot,
   findArchiveLauncher,
   kvorumProgram,
+  localClusterVariable,
   LocalProcess,
   nodeCommand,
 } from './process.ts';

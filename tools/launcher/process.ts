@@ -20,6 +20,12 @@ export function findArchiveLauncher(): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
+/**
+ * Marks the nodes of a local cluster, such as that of `kvorum up`, whose token file does not close the gRPC port. It is
+ * no setting, so that no node's configuration turns that protection off.
+ */
+export const localClusterVariable = 'STARTED_BY_KVORUM';
+
 /** Supervisors talk to their nodes in clear text, even where the environment names a certificate for other nodes. */
 const withoutTls = { KVORUM_TLS_CERT: undefined, KVORUM_TLS_KEY: undefined };
 
@@ -148,7 +154,7 @@ function spawnChild(
   options: ProcessOptions,
 ): ChildProcess {
   // oxlint-disable-next-line node/no-process-env -- the child inherits it
-  const env = { ...process.env, ...options.environment };
+  const env = { ...process.env, [localClusterVariable]: '1', ...options.environment };
   if (options.kind === 'attached') {
     const child = spawn(file, args, { env, stdio: ['ignore', 'ignore', 'pipe'] });
     let partial = '';

@@ -206,7 +206,7 @@ export class Catalog implements CatalogReads {
     this.usageChanges.add(database);
   }
 
-  /** Like `markChanged`, if a token of the database ends. On an open gRPC port, a token reaches every database. */
+  /** Like `markChanged`, if a token of the database ends. On an open gRPC port, the token of `up` reaches every database. */
   markRevoked(database: DatabaseNumber): void {
     this.#changes.add(this.hasAdminToken ? database : undefined);
     this.usageChanges.add(database);

@@ -1,4 +1,5 @@
 /** Follows the manual's procedures that go back to a backup or to cold copies. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
@@ -42,12 +43,15 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   await using machines = await TestCluster.prepare(2);
   const [n1, n2] = [machines.node('n1'), machines.node('n2')];
   await node.kill();
+  const secretFile = join(machines.directory, 'secret');
+  writeFileSync(secretFile, 'a-cluster-secret-of-more-than-32-characters');
   await drill('backup.md#start-a-new-cluster', async (run) => {
     const values = {
       'today.kvbackup': file,
       'restored/n1': n1.dataDirectory,
       '10.0.0.1:4514': n1.peerAddress,
       '10.0.0.2:4514': n2.peerAddress,
+      '/etc/kvorum/secret': secretFile,
     };
     for (const host of [n1, n2]) await run(host, values);
     return [n2, saved];

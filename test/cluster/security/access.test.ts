@@ -203,7 +203,11 @@ test('a live voter is not replaced, and a wiped bootstrap node exits when the in
 }, 180_000);
 
 /** Starts one node under `wrapper`, a command that runs its arguments. */
-async function startWrapped(wrapper: readonly string[], host: string) {
+async function startWrapped(
+  wrapper: readonly string[],
+  host: string,
+  flags: readonly string[] = [],
+) {
   const files = await TestCluster.prepare(0);
   const [http = 0, grpc = 0, peer = 0] = await freePorts(3);
   const addresses = Object.entries({ http, grpc, peer }).flatMap(([name, port]) => [
@@ -219,6 +223,7 @@ async function startWrapped(wrapper: readonly string[], host: string) {
     '--advertise',
     '127.0.0.1',
     ...addresses,
+    ...flags,
   ];
   const child = spawn(wrapper[0] ?? '', [...wrapper.slice(1), process.execPath, program, ...args], {
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -228,6 +233,7 @@ async function startWrapped(wrapper: readonly string[], host: string) {
     child,
     http,
     grpc,
+    peer,
     endpoint: `127.0.0.1:${grpc}`,
     log: '',
     logs: async (text: string) =>
@@ -263,36 +269,32 @@ test('idle connections do not end a node under ulimit -n 1024', async () => {
   for (const { socket } of idle) socket.destroy();
 }, 120_000);
 
-test('unprotected ports beyond loopback cause warnings until they are protected', async () => {
+test('ports beyond loopback admit nobody without a credential', async () => {
   // The node gets its own network namespace, whose only interface is loopback.
-  await using node = await startWrapped(
-    ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'],
-    '0.0.0.0',
-  );
-  await node.logs('GRPC_PORT_OPEN');
+  const wrapper = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+  await using refused = await startWrapped(wrapper, '0.0.0.0');
+  await refused.logs('needs a credential');
+  expect(await waitFor('the exit', () => refused.child.exitCode ?? undefined)).toBe(2);
+
+  await using files = await TestCluster.prepare(0);
+  const [secretFile, adminFile] = [join(files.directory, 'secret'), join(files.directory, 'admin')];
+  writeFileSync(secretFile, 'a-cluster-secret-of-more-than-32-characters');
+  const secret = ['--cluster-secret-file', secretFile];
+  await using node = await startWrapped(wrapper, '0.0.0.0', secret);
   const kvorum = (...args: string[]) => {
     const enter = ['-t', String(node.child.pid), '-U', '-n', '--preserve-credentials'];
-    return spawnSync(
-      'nsenter',
-      [...enter, process.execPath, program, ...args, '--endpoint', node.endpoint],
-      { encoding: 'utf8' },
-    ).stdout;
-  };
-  const codes = (...args: string[]) => {
-    const { warnings } = JSON.parse(kvorum('status', '--output', 'json', ...args)) as {
-      warnings: { code: string }[];
-    };
-    return warnings.map(({ code }) => code);
+    const command = [process.execPath, program, ...args];
+    const endpoint = `KVORUM_ENDPOINT=${node.endpoint}`;
+    return spawnSync('nsenter', [...enter, 'env', endpoint, ...command], { encoding: 'utf8' });
   };
   await node.logs('node started');
-  expect(node.log).toMatch(/"level":"warn".*PEER_PORT_OPEN.*--cluster-secret-file/);
-  expect(kvorum('status', '--output', 'table')).toMatch(
-    /^WARNING n1: the gRPC port .* requires no token/m,
-  );
-  expect(codes()).toEqual(['PEER_PORT_OPEN', 'GRPC_PORT_OPEN', 'CLIENT_PORT_CLEAR_TEXT']);
-  await using files = await TestCluster.prepare(0);
-  const file = join(files.directory, 'admin');
-  writeFileSync(file, kvorum('token', 'create', '--admin', '--output', 'raw'));
-  expect(codes('--token-file', file)).toEqual(['PEER_PORT_OPEN', 'CLIENT_PORT_CLEAR_TEXT']);
-  await node.logs('the warning no longer applies');
+  expect(kvorum('token', 'create', '--admin')).toMatchObject({
+    status: 5,
+    stderr: expect.stringContaining('kvorum token reset-admin'),
+  });
+  const reset = ['token', 'reset-admin', '--peer', `127.0.0.1:${node.peer}`, '--output', 'raw'];
+  writeFileSync(adminFile, kvorum(...reset, ...secret).stdout);
+  expect(JSON.parse(kvorum('status', '--json', '--token-file', adminFile).stdout)).toMatchObject({
+    warnings: [{ code: 'CLIENT_PORT_CLEAR_TEXT' }],
+  });
 }, 120_000);

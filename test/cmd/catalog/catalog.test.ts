@@ -150,12 +150,12 @@ describe('kvorum token', () => {
   test("creates a token from a file without printing it, and takes the caller's token from the environment", async () => {
     const run = new Run();
     run.io.environment = { KVORUM_TOKEN_FILE: 'admin' };
-    expect(await run.program('token create --token-file new')).toBe(exitCodes.done);
+    expect(await run.program('token create --from-file new')).toBe(exitCodes.done);
     expect(run.opened?.token).toBe('the-admin-token');
     expect(run.client.tokenRequests).toMatchObject([{ hash: hashOf('correct-horse-battery') }]);
     expect(run.io.stdout + run.io.stderr).not.toContain('horse');
     run.io.files.set('new', 'too-short');
-    expect(await run.program('token create --token-file new')).toBe(exitCodes.usage);
+    expect(await run.program('token create --from-file new')).toBe(exitCodes.usage);
     expect(run.io.stderr).not.toContain('too-short');
   });
 
@@ -166,17 +166,11 @@ describe('kvorum token', () => {
     expect(run.client.tokenRequests).toMatchObject([{ hash: hashOf('correct-horse-battery') }]);
   });
 
-  test.each([
-    ['--label app', 'UNAUTHENTICATED', 'names the token to create'],
-    ['--token-file admin', 'UNAUTHENTICATED', 'names the token to create'],
-    ['--token-file admin', 'ALREADY_EXISTS', 'names the token to create'],
-    ['--from-file new', 'UNAUTHENTICATED', 'pass --token-file'],
-  ])('with %s, gives advice on %s that works', async (flags, code, advice) => {
+  test("takes a lone --token-file as the caller's token, and generates the new one", async () => {
     const run = new Run();
-    const fields = { code, retryable: false, grpcCode: 2, endpoint: 'h:1' };
-    run.client.failure = new KvorumCallError('no', { ...fields, outcome: 'not-applied' });
-    await run.program(`token create ${flags}`);
-    expect(run.io.stderr).toContain(advice);
+    expect(await run.program('token create --admin --token-file new')).toBe(exitCodes.done);
+    expect(run.opened?.token).toBe('correct-horse-battery');
+    expect(run.client.tokenRequests).toMatchObject([{ hash: hashOf(generated) }]);
   });
 
   test('rejects --admin with --db or --read-only', async () => {
@@ -206,36 +200,13 @@ ${tokenIdOf(2)}  read-only  shop      2023-11-14T22:13:20Z
   });
 });
 
-test('revoking the last admin token requires confirmation', async () => {
-  const last = `token revoke ${tokenIdOf(1)}`;
-  const script = new Run();
-  expect(await script.program(last)).toBe(exitCodes.usage);
-  expect(script.io.stderr).toContain('turns off authentication on the gRPC port; pass --yes');
-  expect(await script.program(`${last} --dry-run`)).toBe(exitCodes.done);
-  expect(script.client.tokenList).toHaveLength(2);
-  expect(await script.program(`${last} --yes`)).toBe(exitCodes.done);
-  expect(script.client.tokenList).toHaveLength(1);
-  for (const [typed, code] of [
-    ['', exitCodes.otherError],
-    ['y', exitCodes.done],
-  ] as const) {
-    const prompted = new Run();
-    prompted.io.stdinIsTerminal = true;
-    prompted.io.typed = typed;
-    expect(await prompted.program(last)).toBe(code);
-    expect(prompted.io.questions).toEqual([
-      `This will revoke the last admin token ${tokenIdOf(1)}, giving full access to anyone who can reach the gRPC port. Continue? [y/N] `,
-    ]);
-  }
-  const spare = new Run();
-  spare.client.tokenList = [1, 5].map((number) => ({
-    id: tokenIdOf(number),
-    kind: 'admin',
-    database: undefined,
-    label: '',
-    createdMs: 0,
-  }));
-  expect(await spare.program(last)).toBe(exitCodes.done);
+test.each(['', ' --yes'])('token revoke%s revokes the last admin token too', async (flag) => {
+  const run = new Run();
+  const revoke = `token revoke ${tokenIdOf(1)}${flag}`;
+  expect(await run.program(`${revoke} --dry-run`)).toBe(exitCodes.done);
+  expect(run.client.tokenList).toHaveLength(2);
+  expect(await run.program(revoke)).toBe(exitCodes.done);
+  expect(run.client.tokenList).toHaveLength(1);
 });
 
 test('commands pass --token-file and --db to the client', async () => {

@@ -59,7 +59,7 @@ test('if the node is down, the nodes that it began with or joined are asked', as
   }
 });
 
-test.each([['status'], ['token', 'create', '--token-file', 'the-new-token']])(
+test.each([['status'], ['token', 'create', '--from-file', 'the-new-token']])(
   "kvorum %s authenticates with the host's token",
   async (...args) => {
     let opened: KvorumClientOptions | undefined;

@@ -5,11 +5,14 @@ import { initialMembersMax } from '../../../cmd/config/cluster-settings.ts';
 import { nodeSettings } from '../../../cmd/config/settings.ts';
 import { resolveNodeConfig } from '../../../cmd/config/config.ts';
 import type { NodeConfig, ResolvedConfig } from '../../../cmd/config/config.ts';
+import { requiresToken } from '../../../cmd/serve/node-access.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
 import { latestClusterVersion } from '../../../api/model/index.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
 
 type Flags = Readonly<Record<string, string>>;
+
+const secret = { 'cluster-secret-file': '/secret' };
 
 function resolve(flags: Flags): ResolvedConfig {
   const all = { name: 'n1', data: '/d', ...flags };
@@ -157,7 +160,7 @@ describe('members', () => {
   const three = 'n2=b:4514,n1=a:4514,n3=[::1]:4514';
 
   test("are sorted by name, and supply this node's advertised host", () => {
-    const config = valid({ 'initial-cluster': three, peer: '0.0.0.0:4514' });
+    const config = valid({ 'initial-cluster': three, peer: '0.0.0.0:4514', ...secret });
     expect([...config.initialCluster.keys()]).toEqual(['n1', 'n2', 'n3']);
     expect(config.advertised.peer.host).toBe('a');
   });
@@ -178,10 +181,12 @@ describe('members', () => {
   });
 
   test('a node that listens on a wildcard address needs --advertise', () => {
-    expect(problems({ peer: '0.0.0.0:4514' })).toEqual([
+    expect(problems({ peer: '0.0.0.0:4514', ...secret })).toEqual([
       'advertise: is required, because peer listens on the wildcard address 0.0.0.0',
     ]);
-    expect(valid({ peer: '0.0.0.0:4514', advertise: 'h' }).initialCluster.get('n1')).toEqual({
+    expect(
+      valid({ peer: '0.0.0.0:4514', advertise: 'h', ...secret }).initialCluster.get('n1'),
+    ).toEqual({
       host: 'h',
       port: 4514,
     });
@@ -258,7 +263,7 @@ describe('a node that joins', () => {
     [{ learner: 'true' }, 'learner: requires join'],
     [{ replace: 'n3' }, 'replace: requires join'],
     [
-      { join: 'a:1', peer: '0.0.0.0:4514' },
+      { join: 'a:1', peer: '0.0.0.0:4514', ...secret },
       'advertise: is required, because peer listens on the wildcard address 0.0.0.0',
     ],
   ])('%j: %s', (flags: Flags, problem) => {
@@ -330,7 +335,7 @@ describe('advertised addresses', () => {
     [{ advertise: '[::1]' }, '[::1]:4513', '[::1]:4514'],
     [{ advertise: '[::1]:1' }, '[::1]:1', '[::1]:4514'],
     [{ advertise: 'h:1', 'advertise-peer': 'p' }, 'h:1', 'p:4514'],
-    [{ 'advertise-peer': '[::1]:2', peer: '[::]:4514' }, '[::1]:4513', '[::1]:2'],
+    [{ 'advertise-peer': '[::1]:2', peer: '[::]:4514', ...secret }, '[::1]:4513', '[::1]:2'],
     [{ advertise: 'h', 'advertise-peer': 'p:2', 'initial-cluster': 'n1=p:2' }, 'h:4513', 'p:2'],
   ])('%j: clients use %s, peers %s', (flags, grpc, peer) => {
     const { advertised, initialCluster } = valid(flags);
@@ -399,4 +404,34 @@ test('a further group needs the addresses of the first, which ignores them', () 
   expect(problems({ group: 'g2', 'first-group': '127.0.0.1' }).join()).toContain(
     'is a member of g2',
   );
+});
+
+describe.each(['0.0.0.0', '[::]', '192.0.2.1', 'node1.example', ':4600'])('on %s', (address) => {
+  test.each<Flags>([{}, { 'peer-allow-clear-text': 'true' }, { replica: 'true', join: 'a:1' }])(
+    'a peer port needs a credential, also with %j',
+    (others) => {
+      const flags = { ...others, peer: address, advertise: 'h' };
+      expect(problems(flags)).toEqual([expect.stringMatching(/^peer: .*cluster-secret-file/)]);
+      expect(problems({ ...flags, ...secret })).toEqual([]);
+      const certificate = { 'peer-tls-cert': 'c', 'peer-tls-key': 'k', 'peer-tls-ca': 'a' };
+      expect(problems({ ...flags, ...certificate })).toEqual([]);
+    },
+  );
+
+  test('a gRPC port requires a token, even in a local cluster', () => {
+    const config = valid({ grpc: address, advertise: 'h' });
+    expect(requiresToken(config)).toBe(true);
+    expect(requiresToken({ ...config, isLocalCluster: true })).toBe(true);
+  });
+});
+
+test.each<[Flags, boolean, boolean]>([
+  [{}, false, false],
+  [{ http: '0.0.0.0', grpc: 'localhost', peer: '[::1]' }, false, false],
+  [{ 'token-file': 't' }, true, false],
+  [{ 'metrics-token-file': 't' }, true, false],
+  [{ 'admin-token-file': 't' }, true, true],
+])('with %j, a token is required: %s; in a local cluster: %s', (flags, alone, local) => {
+  expect(requiresToken(valid(flags))).toBe(alone);
+  expect(requiresToken({ ...valid(flags), isLocalCluster: true })).toBe(local);
 });

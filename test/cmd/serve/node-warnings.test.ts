@@ -8,7 +8,7 @@ import { createLogger } from '../../../cmd/serve/logging.ts';
 import { findExpired, findOpenPorts, logWarnings } from '../../../cmd/serve/node-warnings.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const allOpen = { peerClearText: true, grpcOpen: true, clientClearText: true };
+const allOpen = { peerClearText: true, clientClearText: true };
 
 function on(host: string) {
   return { http: { host, port: 1 }, grpc: { host, port: 2 }, peer: { host, port: 3 } };
@@ -33,14 +33,9 @@ test.each([
 test.each(['0.0.0.0', '::', '192.0.2.1', 'node1.example', '127.0.0.1.example'])(
   'ports on %s are reported until each is secured',
   (host) => {
-    expect(codes(on(host), allOpen)).toEqual([
-      'PEER_PORT_OPEN',
-      'GRPC_PORT_OPEN',
-      'CLIENT_PORT_CLEAR_TEXT',
-    ]);
-    const closed = { peerClearText: false, grpcOpen: false, clientClearText: false };
+    expect(codes(on(host), allOpen)).toEqual(['PEER_PORT_OPEN', 'CLIENT_PORT_CLEAR_TEXT']);
+    const closed = { peerClearText: false, clientClearText: false };
     expect(codes(on(host), closed)).toEqual([]);
-    expect(codes(on(host), { ...closed, grpcOpen: true })).toEqual(['GRPC_PORT_OPEN']);
   },
 );
 

@@ -25,9 +25,15 @@ const node = { gateway: new FakeGateway(), clock: new ManualClock() };
 let fixture = new CatalogFixture();
 let ageMs: number | undefined = 0;
 
-function makeAccess(hasState = true): CatalogAccess {
+const localCluster = { isOwnToken: (hash: string) => hash === hashOf('of-default') };
+
+function makeAccess(
+  hasState = true,
+  more: { localCluster?: typeof localCluster } = {},
+): CatalogAccess {
   return new CatalogAccess({
     ...node,
+    ...more,
     clusterId: CATALOG_CLUSTER,
     catalog: () => fixture.catalog,
     hasState,
@@ -87,22 +93,33 @@ describe('without an admin token, a gRPC call', () => {
     expect(access.admit(head(undefined, 'nope'), 'admin')).toMatchObject(inDefault);
   });
 
-  test("with a token uses the token's database unless it names another, and may administer", () => {
-    const access = makeAccess();
+  test.each([{}, { localCluster }])('with a token gets only what the token grants: %j', (more) => {
+    const access = makeAccess(true, more);
     expect(access.admit(head('of-shop'), 'data')).toMatchObject(inShop);
     expect(access.admit(head('of-shop', 'shop'), 'data')).toMatchObject(inShop);
-    expect(access.admit(head('reads-shop'), 'data')).toMatchObject({
-      database: 1,
-      isReadOnly: true,
-    });
-    expect(access.admit(head('of-shop', 'blog'), 'data')).toMatchObject(inBlog);
-    const readsBlog = { ...inBlog, isReadOnly: true };
-    expect(access.admit(head('reads-shop', 'blog'), 'data')).toMatchObject(readsBlog);
-    expect(() => access.admit(head('of-shop', 'nope'), 'data')).toThrow(DatabaseNotFoundError);
-    expect(access.admit(head('of-shop'), 'admin')).toBeDefined();
+    expect(access.admit(head('reads-shop'), 'data')).toMatchObject({ ...inShop, isReadOnly: true });
+    for (const token of ['of-shop', 'reads-shop']) {
+      for (const name of ['blog', 'default', 'nope'])
+        expect(() => access.admit(head(token, name), 'data')).toThrow(PermissionDeniedError);
+      for (const need of ['admin', 'currentAdmin', 'status'] as const)
+        expect(() => access.admit(head(token), need)).toThrow('needs an admin token, or no token');
+      expect(access.mayAdminister(head(token))).toBe(false);
+      expect(access.partyOf(head(token, 'blog')).database).toBe(1);
+    }
     for (const need of ['data', 'admin'] as const) {
       expect(() => access.admit(head('wrong'), need)).toThrow(UnauthenticatedError);
     }
+  });
+
+  test("with the token of up has no limits, but only on up's nodes and until an admin token exists", () => {
+    expect(() => makeAccess().admit(head('of-default'), 'admin')).toThrow(PermissionDeniedError);
+    const access = makeAccess(true, { localCluster });
+    expect(access.admit(head('of-default', 'blog'), 'data')).toMatchObject(inBlog);
+    expect(access.admit(head('of-default'), 'admin')).toBeDefined();
+    expect(access.mayAdminister(head('of-default'))).toBe(true);
+    expect(() => access.admit(head('of-default', 'blog'), 'http')).toThrow(DatabaseNotFoundError);
+    fixture.createToken(9, 'root', 'admin');
+    expect(() => access.admit(head('of-default'), 'admin')).toThrow(PermissionDeniedError);
   });
 });
 
@@ -261,7 +278,8 @@ describe.each([true, false])('a node with an admin token file (has a state: %s)'
       await expect(access.authorize(head('wrong'), need)).rejects.toThrow(UnauthenticatedError);
     }
     expect(access.isAuthenticated(head())).toBe(false);
-    expect(() => access.admit(head('of-shop'), 'admin')).toThrow(PermissionDeniedError);
+    for (const call of [head(), head('of-shop')])
+      expect(() => access.admit(call, 'admin')).toThrow('kvorum token reset-admin');
     expect(() => access.admit(head('of-shop', 'blog'), 'data')).toThrow(PermissionDeniedError);
   });
 
@@ -298,6 +316,7 @@ test('a follower that lags by a millisecond stays undecided about unknown tokens
 test.each([true, false])(
   'a node that replays old states accepts no token before it has caught up (had a state: %s)',
   async (hasState) => {
+    fixture.createToken(9, 'root', 'admin');
     let expectsLeader = true;
     const access = new CatalogAccess({
       ...node,
@@ -311,7 +330,7 @@ test.each([true, false])(
     expect(access.admit(head('of-shop'), 'data')).toBeUndefined();
     expect(access.authenticate(head('of-shop'))).toBeUndefined();
     expect(access.admit(head('of-shop'), 'http')).toBeUndefined();
-    expect(access.admit(head('of-shop'), 'status')).toMatchObject(inDefault);
+    expect(access.admit(head('root'), 'status')).toMatchObject(inDefault);
     expectsLeader = false;
     expect(access.admit(head('of-shop'), 'data')?.database).toBe(hasState ? 1 : undefined);
     expectsLeader = true;

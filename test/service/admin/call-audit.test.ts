@@ -344,7 +344,9 @@ test('a node that cannot identify a caller does not take it for an admin', () =>
     [true, false],
   );
   fixture.revokeToken(1);
-  expect(guard.mayAdminister(headOf('any'))).toBe(true);
+  const anonymous = { authorization: undefined, database: undefined };
+  expect(guard.mayAdminister(anonymous)).toBe(true);
+  expect(guard.mayAdminister(headOf('shop-secret'))).toBe(false);
   const deps = {
     gateway,
     clock: new ManualClock(),
@@ -353,7 +355,7 @@ test('a node that cannot identify a caller does not take it for an admin', () =>
     hasLease: () => false,
   };
   const isolated = new CatalogAccess({ ...deps, hasState: true, ageMs: () => undefined });
-  expect(isolated.mayAdminister(headOf('any'))).toBe(false);
+  expect(isolated.mayAdminister(anonymous)).toBe(false);
 });
 
 test('a placement is logged with the names as they are stored', async () => {

@@ -24,7 +24,7 @@ const host = (port: number) => ({ host: '0.0.0.0', port });
 const ports = (is: Partial<Parameters<typeof findOpenPorts>[1]>) => ({
   warnings: findOpenPorts(
     { http: host(4512), grpc: host(4513), peer: host(4514) },
-    { peerClearText: false, grpcOpen: false, clientClearText: false, ...is },
+    { peerClearText: false, clientClearText: false, ...is },
   ),
 });
 const moved = findOutdatedAddresses(
@@ -189,7 +189,7 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     cluster().set('n1 n2', ports({ peerClearText: true })),
     'critical PEER_PORT_OPEN n1,n2',
   ],
-  ['no token', cluster().set('n1', ports({ grpcOpen: true })), 'critical GRPC_PORT_OPEN n1'],
+  ['no token', cluster().set('n1', warning('GRPC_PORT_OPEN')), 'critical GRPC_PORT_OPEN n1'],
   [
     'no TLS',
     cluster().set('n1', ports({ clientClearText: true })),
@@ -336,7 +336,7 @@ test('every code and anchor in the source is in the runbook, and every link ther
 test('findings are ordered by severity, then by how soon they hurt', async () => {
   const broken = cluster(4)
     .set('all', { backup: undefined })
-    .set('n1', ports({ grpcOpen: true }))
+    .set('n1', warning('GRPC_PORT_OPEN'))
     .set('n2', { fsyncP99Us: 500_000 })
     .set('n3', { diskRoom: { freeBytes: 9, isLow: true } });
   expect((await examine(broken)).findings.map(({ code }) => code)).toEqual([

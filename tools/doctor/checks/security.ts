@@ -13,20 +13,16 @@ type Rating = Pick<Finding, 'severity' | 'command' | 'runbook'>;
 
 const openPort = { severity: 'critical', runbook: 'a-port-is-open' } as const;
 const secondCluster = { severity: 'critical', command: 'systemctl disable --now kvorum' } as const;
+/** Only a node of release 0.6.0 reports it, during an upgrade. */
+const openGrpcPort = {
+  code: 'GRPC_PORT_OPEN',
+  command: '(umask 077 && kvorum token create --admin --output raw > admin-token)',
+};
 
 /** By the code of a warning. Its message says what is wrong and what to do. */
 const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
-  [
-    'PEER_PORT_OPEN',
-    { ...openPort, command: '(umask 077 && openssl rand -base64 32 > cluster-secret)' },
-  ],
-  [
-    'GRPC_PORT_OPEN',
-    {
-      ...openPort,
-      command: '(umask 077 && kvorum token create --admin --output raw > admin-token)',
-    },
-  ],
+  ['PEER_PORT_OPEN', { ...openPort, command: null }],
+  [openGrpcPort.code, { ...openPort, command: openGrpcPort.command }],
   [
     'CLIENT_PORT_CLEAR_TEXT',
     {

@@ -141,7 +141,7 @@ async function revokeToken(catalog: CatalogClient, id: string): Promise<void> {
     throw new ApiError(
       409,
       'CONFLICT',
-      'this is the last admin token, and without one the gRPC port admits anyone; create another first, or use kvorum token revoke',
+      'this is the last admin token, and without one the console cannot manage the cluster; create another first, or use kvorum token revoke',
     );
   }
   await catalog.revokeToken(id);

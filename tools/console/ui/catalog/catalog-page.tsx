@@ -52,7 +52,7 @@ export function CatalogPage(): ReactNode {
       />
       {hasAdminToken === false && (
         <Notice title="There is no admin token.">
-          Anyone who can reach the gRPC port has full access.
+          Any program on the nodes' machines may have full access.
         </Notice>
       )}
       <Databases {...databases} onTask={setTask} />
