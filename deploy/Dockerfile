@@ -27,7 +27,8 @@ USER 1000:1000
 RUN node -e "require('/opt/kvorum/node_modules/classic-level')"
 # By default glibc keeps freed memory in an arena for each thread, which counts against the memory limit.
 ENV MALLOC_ARENA_MAX=2
-VOLUME /var/lib/kvorum
+# Instead of VOLUME, whose unnamed volume the next container would not get: that one would begin an empty cluster.
+ENV KVORUM_REQUIRE_VOLUME=true
 EXPOSE 4512 4513 4514
 # Not /readyz: Swarm replaces an unhealthy container, and without a quorum no node is ready.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=10m CMD ["node", "/opt/kvorum/health-check.mjs", "/livez"]

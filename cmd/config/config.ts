@@ -74,6 +74,7 @@ export type NodeConfig = {
   /** The setting `bootstrap`. Default: true. */
   readonly mayBootstrap?: boolean | undefined;
   readonly bootstrapMarker?: string | undefined;
+  readonly requiresVolume?: boolean | undefined;
   /** Applied entries in the Raft log that trigger compaction. */
   readonly compactAfterEntries: number;
   /** The setting, until `chooseBudget` has also looked at the container's limit. */
@@ -165,6 +166,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
   const { advertised, initialCluster } = readCluster(reader, { name, grpc, peer, joins });
   const mayBootstrap = reader.read('bootstrap', parseBoolean, byDefault('true'));
   const bootstrapMarker = reader.readPath('bootstrap-marker');
+  const requiresVolume = reader.read('require-volume', parseBoolean, byDefault('false'));
   const join = readJoin(reader, advertised?.peer, isReplica);
   const joinsAsGroup = readGroup(reader, initialCluster?.values() ?? []);
   const autoHeal = reader.read('auto-heal', parseBoolean, byDefault('false'));
@@ -239,6 +241,7 @@ export function resolveNodeConfig(sources: ConfigSources): ResolvedConfig {
     exitsIfRemoved,
     mayBootstrap,
     bootstrapMarker: bootstrapMarker === undefined ? undefined : resolve(bootstrapMarker),
+    requiresVolume,
     compactAfterEntries,
     memoryBudgetBytes,
     changeLogBytesMax,

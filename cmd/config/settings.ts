@@ -111,6 +111,12 @@ export const nodeSettings: readonly {
       'a file outside the data volume, which a member creates; while it exists, --bootstrap is false',
   },
   {
+    name: 'require-volume',
+    argument: '[true|false]',
+    description:
+      'on Linux, exit if the data directory is on the root file system; the image sets it (default: false)',
+  },
+  {
     name: 'join',
     argument: '<addresses>',
     description: 'join an existing cluster through these peer addresses: host:4514,...',

@@ -21,7 +21,7 @@ type Secret = { readonly metadata: { readonly annotations?: Strings }; readonly 
 const requestMs = 30_000;
 const renewAfterMs = 365 * 86_400_000;
 const authKeys = ['cluster-secret', 'admin-token', 'metrics-token', 'token'];
-/** A Secret that Helm generated leaves the release when this job takes over, and would be deleted. */
+/** A Secret that an earlier chart generated leaves the release when this job takes over, and would be deleted. */
 const keep = {
   'helm.sh/resource-policy': 'keep',
   'argocd.argoproj.io/sync-options': 'Prune=false',
@@ -64,7 +64,7 @@ async function ensureCertificate(
   }
   const request = { nodeName: plan.name, hosts: [...hosts, '127.0.0.1'], nowMs, days };
   const data = { ...dataOf(await issueCertificate(ca, request)), 'ca.crt': btoa(ca.cert) };
-  await save('tls', stored, data, { 'kvorum/inputs': inputs });
+  await save('tls', stored, data, { 'kvorum/inputs': inputs, 'kvorum/days': String(days) });
 }
 
 function pairOf({ data }: Secret): KeyPair {

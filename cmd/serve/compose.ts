@@ -41,7 +41,8 @@ import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { NodeRecovery } from '../recover/node-recovery.ts';
 import { peerConnectionsWithin, readDescriptorLimit } from './descriptor-limit.ts';
-import { findBootstrapBan, storeBootstrapMarker } from './bootstrap-marker.ts';
+import { findBootstrapBan, requireVolume, storeBootstrapMarker } from './bootstrap-marker.ts';
+import { readMounts } from './mounts.ts';
 import { findExpiries } from './certificates.ts';
 import { startMonitoring } from './monitoring.ts';
 import type { MonitoringDeps } from './monitoring.ts';
@@ -72,7 +73,7 @@ export type ComposeDeps = {
   readonly logger: Logger;
   /** Default: the real file system. */
   readonly disk?: Disk | undefined;
-  /** Holds the settings and credentials of the backup store. */
+  /** Holds the settings and credentials of the backup store, and the user's state directory. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
   /** The node cannot continue; the process must exit with this error. */
   readonly onFatal: (error: unknown) => void;
@@ -115,6 +116,8 @@ async function compose(
   const { clock, random, logger, onFatal } = deps;
   const { memoryBudgetBytes } = config;
   const startedAt = clock.monotonic();
+  const mounts = readMounts();
+  requireVolume(config, mounts);
   const dataDir = await DataDirectory.open(
     {
       directory: config.dataDirectory,
@@ -150,7 +153,8 @@ async function compose(
   const trustsCallers = !config.peerAcceptsClearText;
   const recovery = await NodeRecovery.open({ ...deps, dataDir, trustsCallers, dialer, opened });
   const admission = admissionOf(config);
-  const bootstrapBan = wasMember ? undefined : await findBootstrapBan(config, dataDir.plainDisk);
+  const markerDeps = { disk: dataDir.plainDisk, logger, mounts, environment: deps.environment };
+  const bootstrapBan = wasMember ? undefined : await findBootstrapBan(config, markerDeps);
   /** Undefined until clients can connect. */
   let listening: KvorumServer | undefined;
   const parts = await startNode(
@@ -210,7 +214,7 @@ async function compose(
     );
     logger.info({ clusterId }, 'this node is already a member; ignoring the join option');
   }
-  await storeBootstrapMarker(config, { disk: dataDir.plainDisk, logger });
+  await storeBootstrapMarker(config, markerDeps);
   const gate = makeGate(clock, logger);
   const threads = startClientThreads(config, { ...deps, gate, opened, requests: parts.requests });
   const connections = new ConnectionWatch(threads?.gate ?? gate, clock);

@@ -57,7 +57,7 @@ export class ApiServer {
       'current-context': 'test',
     });
     const tokens = `${this.#token},test,test,system:masters\n`;
-    for (const [name, content] of Object.entries({ cert, key, tokens, kubeconfig })) {
+    for (const [name, content] of Object.entries({ cert, key, tokens, kubeconfig, ca: ca.cert })) {
       writeFileSync(join(this.#directory, name), content, { mode: 0o600 });
     }
     this.#spawn('etcd', {
@@ -100,8 +100,7 @@ export class ApiServer {
 
   /** For a program that calls the server with `token`. */
   accessWith(token: string): { url: string; caFile: string; tokenFile: string } {
-    const [caFile, tokenFile] = [join(this.#directory, 'ca'), join(this.#directory, 'token')];
-    writeFileSync(caFile, this.#ca);
+    const [caFile, tokenFile] = [join(this.#directory, 'ca'), join(this.#directory, randomUUID())];
     writeFileSync(tokenFile, token);
     return { url: this.#url, caFile, tokenFile };
   }

@@ -3,11 +3,11 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { run } from '../interop/tools.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { ApiServer, lacksApiServer } from './api-server.ts';
-import { chart, helm, lacksHelm, render } from './helm.ts';
+import { chart, helm, lacksHelm, releasedChart, render } from './helm.ts';
 import type { Manifest } from './helm.ts';
+import { generateSecrets, JobRunner } from './jobs.ts';
 
 const rules = readFileSync(join(chart, '../../prometheus/alerts.yaml'), 'utf8');
 
@@ -38,7 +38,6 @@ const everything = {
   ipv6: true,
   env: [{ name: 'KVORUM_LOG_LEVEL', value: 'debug' }],
 };
-const withJob = { secretsGenerator: 'job' };
 const maintenance = {
   replicas: 1,
   maintenance: true,
@@ -49,7 +48,7 @@ const maintenance = {
 
 describe.skipIf(lacksHelm)('Helm', () => {
   test('finds nothing to lint', async () => {
-    for (const values of [{}, everything, withJob]) {
+    for (const values of [{}, everything]) {
       expect(await helm(['lint', '--strict', chart], { values })).toContain('0 chart(s) failed');
     }
   });
@@ -100,7 +99,7 @@ describe.skipIf(lacksHelm)('Helm', () => {
   });
 
   test('gives each group its members and a budget of its own, behind the same Services', async () => {
-    const [one, two] = await Promise.all([render(withJob), render({ ...withJob, groups: 2 })]);
+    const [one, two] = await Promise.all([render({}), render({ groups: 2 })]);
     const ofKind = (wanted: string, all = two) => all.filter(({ kind }) => kind === wanted);
     expect(ofKind('Service')).toEqual(ofKind('Service', one));
     expect(ofKind('PodDisruptionBudget').map(({ spec }) => spec)).toMatchObject([
@@ -133,8 +132,8 @@ describe.skipIf(lacksHelm)('Helm', () => {
     expect(JSON.stringify(await render({ replicas: 1 }))).not.toContain('safe-to-stop');
   });
 
-  test('renders the same again with the secrets job, also from the values of release 0.2.0', async () => {
-    const manifests = await render({ ...withJob, readReplicas: { enabled: true } });
+  test('renders the same again, also from the values of release 0.2.0', async () => {
+    const manifests = await render({ readReplicas: { enabled: true } });
     expect(JSON.stringify(manifests)).toContain('"KVORUM_AUTO_HEAL","value":"true"');
     const older = {
       autoHeal: null,
@@ -143,19 +142,17 @@ describe.skipIf(lacksHelm)('Helm', () => {
       tls: { days: null },
       readReplicas: { enabled: true, readiness: null },
     };
-    expect(await render({ ...withJob, ...older })).toEqual(manifests);
-    const values = { secretsGenerator: null };
-    expect(await helm(['template', 'kvorum', chart], { values })).toContain(
-      'Set secretsGenerator=job',
-    );
+    expect(await render({ secretsGenerator: 'helm', ...older })).toEqual(manifests);
+    expect(manifests.map(({ kind }) => kind)).not.toContain('Secret');
   });
 
   test('generates other secrets for each cluster, and none if they are supplied', async () => {
-    const generated = [...(await render({})), ...(await render({}))]
+    const manifests = await render({});
+    const generated = [...(await generateSecrets(manifests)), ...(await generateSecrets(manifests))]
       .filter(({ metadata }) => metadata.name === 'kvorum-auth')
       .flatMap(({ data = {} }) => Object.values(data));
     expect(new Set(generated).size).toBe(8);
-    expect((await render(everything)).map(({ kind }) => kind)).not.toContain('Secret');
+    expect(JSON.stringify(await render(everything))).not.toContain('kvorum-secrets');
   });
 });
 
@@ -163,6 +160,7 @@ describe.skipIf(lacksHelm || lacksApiServer)(
   'an API server that enforces the restricted level',
   () => {
     let server: ApiServer;
+    let jobs: JobRunner;
     const core = '/api/v1/namespaces/shop';
 
     beforeAll(async () => {
@@ -172,8 +170,12 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await server.create('/api/v1/namespaces', { metadata: { name: 'shop', labels } });
       await server.create(`${core}/serviceaccounts`, { metadata: { name: 'default' } });
       for (const kind of ['ServiceMonitor', 'PrometheusRule']) await define(kind);
+      jobs = new JobRunner(server);
     });
-    afterAll(async () => await server.close());
+    afterAll(async () => {
+      await jobs.close();
+      await server.close();
+    });
 
     /** Defines a kind of the Prometheus Operator, but not its fields. */
     async function define(kind: string): Promise<void> {
@@ -202,8 +204,8 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await server.create(`${pathOf(manifest)}?dryRun=All&fieldValidation=Strict`, manifest);
     }
 
-    async function install(values: object = {}): Promise<string> {
-      return await helm(['upgrade', '--install', 'kvorum', chart], {
+    async function install(values: object = {}, path = chart): Promise<string> {
+      return await helm(['upgrade', '--install', 'kvorum', path], {
         values,
         kubeconfig: server.kubeconfig,
       });
@@ -221,9 +223,9 @@ describe.skipIf(lacksHelm || lacksApiServer)(
     });
 
     test.each([
-      ['the defaults', {}, 8],
-      ['every option', everything, 11],
-      ['maintenance', maintenance, 7],
+      ['the defaults', {}, 18],
+      ['every option', everything, 20],
+      ['maintenance', maintenance, 13],
     ])('accepts the objects and pods of %s in a dry run', async (_, values, count) => {
       const manifests = await render(values);
       expect(manifests).toHaveLength(count);
@@ -241,42 +243,37 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await install({ replicas: 5 });
       expect(await secrets()).toEqual(first);
 
-      const due = { metadata: { annotations: { 'kvorum/renew-after': '2020-01-01' } } };
-      await server.call('PATCH', `${core}/secrets/kvorum-tls?fieldManager=helm`, due);
-      await helm(['upgrade', 'kvorum', chart, '--server-side=false'], {
-        values: { replicas: 5 },
-        kubeconfig: server.kubeconfig,
-      });
-      expect((await secret('tls'))?.['tls.crt']).not.toBe(first.tls?.['tls.crt']);
-
       await install({ replicas: 5, tls: { extraNames: ['kv.example'] } });
       const { auth, ca, tls } = await secrets();
       expect({ auth, ca }).toEqual({ auth: first.auth, ca: first.ca });
       const certificate = new X509Certificate(atob(tls?.['tls.crt'] ?? ''));
       expect(certificate.checkHost('kv.example')).toBeDefined();
       const caEndMs = Date.parse(new X509Certificate(atob(ca?.['tls.crt'] ?? '')).validTo);
-      expect((caEndMs - Date.parse(certificate.validTo)) / 86_400_000).toBeCloseTo(1, 1);
+      expect((caEndMs - Date.parse(certificate.validTo)) / 86_400_000).toBeCloseTo(0, 1);
       expect(certificate.verify(new X509Certificate(atob(ca?.['tls.crt'] ?? '')).publicKey)).toBe(
         true,
       );
     });
 
-    test('keeps the 820 days of a certificate from 0.2.0 until tls.days is set', async () => {
-      const daysAfterUpgrade = async (tls: object): Promise<number> => {
-        await helm(['upgrade', 'kvorum', chart, '--server-side=false'], {
-          values: { replicas: 5, tls },
-          kubeconfig: server.kubeconfig,
-        });
-        const { validFrom, validTo } = new X509Certificate(
-          atob((await secret('tls'))?.['tls.crt'] ?? ''),
-        );
-        return Math.round((Date.parse(validTo) - Date.parse(validFrom)) / 86_400_000);
-      };
-      const released = { metadata: { annotations: { 'kvorum/days': null } } };
-      await server.call('PATCH', `${core}/secrets/kvorum-tls?fieldManager=helm`, released);
-      expect(await daysAfterUpgrade({})).toBe(820);
-      expect(await daysAfterUpgrade({ days: 1000 })).toBe(1000);
-      expect(await daysAfterUpgrade({})).toBe(1000);
+    test("a rollback brings no old token back, and the release's history has no secret", async () => {
+      const token = btoa('a-token-after-the-rotation');
+      await server.call('PATCH', `${core}/secrets/kvorum-auth`, { data: { token } });
+      await install({ replicas: 5 });
+      const { kubeconfig } = server;
+      await helm(['rollback', 'kvorum', '2'], { kubeconfig });
+      expect(await secret('auth')).toMatchObject({ token });
+      expect(await helm(['get', 'all', 'kvorum'], { kubeconfig })).not.toContain(token);
+    });
+
+    test('refuses a rollback to fewer replicas, and so does a sync of Argo CD', async () => {
+      await expect(
+        helm(['rollback', 'kvorum', '1'], { kubeconfig: server.kubeconfig }),
+      ).rejects.toThrow('kvorum-guard');
+      expect(jobs.output).toContain('kvorum would shrink from 5 to 3 pods');
+      // Helm leaves the refused rollback pending.
+      await helm(['rollback', 'kvorum'], { kubeconfig: server.kubeconfig });
+      expect(await renderGuard({})).toMatch(/"pre-upgrade,.*"kvorum=3","kvorum-g2=0"/);
+      expect(await renderGuard({ membersRemovedDownTo: 3 })).not.toContain('"kvorum=3"');
     });
 
     test('refuses fewer replicas until their members are removed', async () => {
@@ -293,22 +290,39 @@ describe.skipIf(lacksHelm || lacksApiServer)(
     });
 
     const isForbidden = async (set: string): Promise<boolean> =>
-      (await server.call('GET', `${core}/configmaps/${set}-bootstrapped`)).status === 200;
+      (await server.call('GET', `${core}/configmaps/${set}-bootstrapped`)).body.includes(
+        '"KVORUM_BOOTSTRAP":"false"',
+      );
 
-    test('forbids a bootstrap once a group has had a ready pod', async () => {
-      const path = '/apis/apps/v1/namespaces/shop/statefulsets/kvorum/status';
-      await install();
+    async function reportReady(readyReplicas: number, set = 'kvorum'): Promise<void> {
+      const path = `/apis/apps/v1/namespaces/shop/statefulsets/${set}/status`;
+      await server.call('PATCH', path, { status: { replicas: 3, readyReplicas } });
+    }
+
+    test('forbids a bootstrap once a group has had a ready pod, without an upgrade', async () => {
+      await install({ groups: 2 });
       expect(await isForbidden('kvorum')).toBe(false);
-      for (const readyReplicas of [3, 0]) {
-        await server.call('PATCH', path, { status: { replicas: 3, readyReplicas } });
-        await install({ groups: 2 });
-        expect([await isForbidden('kvorum'), await isForbidden('kvorum-g2')]).toEqual([
-          true,
-          false,
-        ]);
-      }
+      await reportReady(3);
+      await waitFor('the record', async () => (await isForbidden('kvorum')) || undefined);
+      await reportReady(0);
+      await install({ groups: 2 });
+      expect([await isForbidden('kvorum'), await isForbidden('kvorum-g2')]).toEqual([true, false]);
+      await reportReady(1, 'kvorum-g2');
+      await waitFor('the record', async () => (await isForbidden('kvorum-g2')) || undefined);
       await install({ groupsRemovedDownTo: 1, bootstrap: 'always' });
       expect(await isForbidden('kvorum')).toBe(false);
+    });
+
+    test('keeps the record when the same rendering is applied again', async () => {
+      const path = `${core}/configmaps/kvorum-bootstrapped`;
+      await install();
+      await server.call('PATCH', path, { data: { KVORUM_BOOTSTRAP: 'false' } });
+      // A rollback applies a stored rendering, as Argo CD applies one that reads nothing.
+      const { kubeconfig } = server;
+      const status = await helm(['status', 'kvorum', '--output=json'], { kubeconfig });
+      const { version } = JSON.parse(status) as { version: number };
+      await helm(['rollback', 'kvorum', String(version)], { kubeconfig });
+      expect(await isForbidden('kvorum')).toBe(true);
     });
 
     test('finds the tokens and the CA again after an uninstall', async () => {
@@ -316,58 +330,35 @@ describe.skipIf(lacksHelm || lacksApiServer)(
       await helm(['uninstall', 'kvorum'], { kubeconfig: server.kubeconfig });
       await install();
       expect(await secrets()).toMatchObject({ auth, ca });
+      // The operator may have deleted the volumes, to begin again.
+      expect(await isForbidden('kvorum')).toBe(false);
     });
 
-    /** Runs the job's program as its service account. */
-    async function runSecretsJob(): Promise<void> {
-      const job = (await render(withJob)).filter(({ kind }) => kind === 'Job');
-      const pods = job.flatMap(podsOf);
-      for (const manifest of [...job, ...pods]) await dryRun(manifest);
-      type Spec = { containers: [{ command: [string, string]; args: [string, string, string] }] };
-      const [{ command, args }] = ((pods[0]?.spec ?? {}) as Spec).containers;
-      const { body } = await server.call(
-        'POST',
-        `${core}/serviceaccounts/kvorum-secrets/token`,
-        {},
-      );
-      const { status } = JSON.parse(body) as { status: { token: string } };
-      const { url, caFile, tokenFile } = server.accessWith(status.token);
-      const program = command[1].replace('/opt/kvorum', join(chart, '../../..'));
-      await run(process.execPath, [program, url + new URL(args[0]).pathname, tokenFile, args[2]], {
-        environment: { NODE_EXTRA_CA_CERTS: caFile },
-      });
-    }
-
-    test("lets the job take over Helm's secrets, and create them once where there are none", async () => {
-      for (const manifest of await render(withJob)) {
-        if (/^(ServiceAccount|Role)/.test(manifest.kind))
-          await server.create(pathOf(manifest), manifest);
-      }
+    test("keeps the tokens, the CA, the certificate's validity and the record of 0.6.0", async () => {
+      await helm(['uninstall', 'kvorum'], { kubeconfig: server.kubeconfig });
+      for (const name of ['auth', 'ca', 'tls'])
+        await server.call('DELETE', `${core}/secrets/kvorum-${name}`);
+      await install({ tls: { days: 820 }, bootstrap: 'never' }, releasedChart('0.6.0'));
       const { auth, ca } = await secrets();
-      await runSecretsJob();
-      await helm(['upgrade', 'kvorum', chart, '--no-hooks'], {
-        values: withJob,
-        kubeconfig: server.kubeconfig,
-      });
+      await install();
       const taken = await secrets();
       expect(taken).toMatchObject({ auth, ca });
-
-      for (const name of Object.keys(taken))
-        await server.call('DELETE', `${core}/secrets/kvorum-${name}`);
-      await runSecretsJob();
-      const created = await secrets();
-      expect(Object.keys(created.auth ?? {})).toEqual(Object.keys(auth ?? {}));
-      await runSecretsJob();
-      expect(await secrets()).toEqual(created);
-      for (const { tls } of [taken, created]) {
-        const certificate = new X509Certificate(atob(tls?.['tls.crt'] ?? ''));
-        const issuer = new X509Certificate(atob(tls?.['ca.crt'] ?? ''));
-        expect(certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)).toBe(true);
-        expect(certificate.checkHost('kvorum-0.kvorum-nodes.shop.svc.cluster.local')).toBeDefined();
-      }
+      expect(await isForbidden('kvorum')).toBe(true);
+      const certificate = new X509Certificate(atob(taken.tls?.['tls.crt'] ?? ''));
+      const issuer = new X509Certificate(atob(ca?.['tls.crt'] ?? ''));
+      expect(certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)).toBe(true);
+      expect(certificate.checkHost('kvorum-0.kvorum-nodes.shop.svc.cluster.local')).toBeDefined();
+      expect((Date.parse(certificate.validTo) - Date.now()) / 86_400_000).toBeCloseTo(820, 0);
+      await install();
+      expect(await secrets()).toEqual(taken);
     });
   },
 );
+
+async function renderGuard(values: object): Promise<string> {
+  const jobs = (await render(values)).filter(({ kind }) => kind === 'Job');
+  return JSON.stringify(jobs.find(({ metadata }) => metadata.name === 'kvorum-guard'));
+}
 
 function pluralOf(kind: string): string {
   return `${kind.toLowerCase().replace(/y$/, 'ie')}s`;
@@ -386,5 +377,7 @@ function podsOf({ spec }: Manifest): readonly Manifest[] {
   }));
   const metadata = { ...template.metadata, name: 'pod' };
   const volumes = [...template.spec.volumes, ...claims];
-  return [{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...template.spec, volumes } }];
+  // A dry run does not create the accounts of the jobs.
+  const pod = { ...template.spec, volumes, serviceAccountName: 'default' };
+  return [{ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod }];
 }

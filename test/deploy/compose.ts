@@ -57,7 +57,7 @@ export function containerOf(service: Service, image: Image, project: string): Co
     ...image,
     isRootReadOnly: service.read_only,
     command: [...image.entrypoint, ...service.command],
-    environment: service.environment ?? {},
+    environment: { ...image.environment, ...service.environment },
     mounts: [...volumes, ...temporary],
   };
 }

@@ -25,6 +25,7 @@ import type { Outcome } from './container.ts';
 import { lacksHelm, render } from './helm.ts';
 import { buildImage, isIgnored } from './image.ts';
 import type { Image } from './image.ts';
+import { generateSecrets } from './jobs.ts';
 import { Kubelet } from './kubelet.ts';
 import type { Pod } from './kubelet.ts';
 import { addressOf, Network } from './network.ts';
@@ -91,6 +92,32 @@ describe.skipIf(lacksNamespaces)('the image', () => {
     expect(output).toMatch(/^## No leader\n/);
   });
 
+  test('refuses to keep data in the container, with which the data would end', async () => {
+    const command = [...image.entrypoint, 'start', '--name=n1', '--data=/var/lib/kvorum'];
+    const { code, output } = await run({ ...image, host: await network.plugIn(22), command });
+    expect(output).toContain('docker run -v kvorum:/var/lib/kvorum');
+    expect(code).toBe(2);
+  });
+
+  test('outside a container, its node would begin no cluster while its volume is missing', async () => {
+    const home = { source: createDirectory('home', 1000), target: '/home/node' };
+    const volume = { source: createDirectory('volume', 1000), target: '/tmp/a volume' };
+    const spec = {
+      ...image,
+      host: await network.plugIn(23),
+      environment: {},
+      command: [...image.entrypoint, 'start', '--name=n1', `--data=${volume.target}/n1`],
+    };
+    const node = new Container({ ...spec, mounts: [home, volume] });
+    onTestFinished(async () => await node.kill());
+    await until('the node', () => node.output.includes('node started'));
+    await node.stop();
+    chownSync(join(image.root, volume.target), 1000, 1000);
+    const { code, output } = await run({ ...spec, mounts: [home] });
+    expect(output).toContain('the missing volume at /tmp/a volume');
+    expect(code).toBe(2);
+  });
+
   test('runs a node that is not root, passes the health check, and stops on SIGTERM', async () => {
     const data = createDirectory('single', 1000);
     const host = await network.plugIn(20);
@@ -102,7 +129,7 @@ describe.skipIf(lacksNamespaces)('the image', () => {
     };
     const check = async (): Promise<Outcome> => await run({ ...spec, command: image.healthCheck });
     expect(await check()).toMatchObject({ code: 1 });
-    const environment = { KVORUM_NAME: 'n1', KVORUM_DATA: '/var/lib/kvorum' };
+    const environment = { ...image.environment, KVORUM_NAME: 'n1', KVORUM_DATA: '/var/lib/kvorum' };
     const node = new Container({
       ...spec,
       environment,
@@ -184,7 +211,9 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
   let app: Container | undefined;
 
   beforeAll(async () => {
-    kubelet = new Kubelet(createDirectory('volumes'), image, await render(values));
+    const manifests = await render(values);
+    const secrets = await generateSecrets(manifests);
+    kubelet = new Kubelet(createDirectory('volumes'), image, manifests, secrets);
     outside = await network.plugIn(10);
     network.publish({});
   });
@@ -240,7 +269,7 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     await until('the tokens', () => pod(0).log.includes('grants access to everything'));
     expect(await kvorum('status')).not.toContain('WARNING');
     expect(pods.flatMap(({ exits }) => exits)).toEqual([]);
-    expect(pod(0).log).not.toContain('could not make the data directory private');
+    expect(pod(0).log).not.toMatch(/could not (make the data directory private|write)/);
   });
 
   test("serve the application's token, but let it administer nothing", async () => {
@@ -328,7 +357,7 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
   });
 
   test('are backed up by the job, and restored under maintenance after the loss of every volume', async () => {
-    expect(outputOf(await kubelet.runJob(outside))).toContain('backing up to /backups');
+    expect(outputOf(await kubelet.runBackupJob(outside))).toContain('backing up to /backups');
     await until('a backup', async () => (await kvorum('status')).includes('restores up to'));
     await Promise.all(pods.map(async (each) => await each.vanish()));
     for (const ordinal of pods.keys()) kubelet.deleteClaim(`data-kvorum-${ordinal}`);

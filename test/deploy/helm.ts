@@ -1,9 +1,12 @@
 /** Runs Helm on the chart. It never sees this machine's Kubernetes settings: only the kubeconfig that it is given. */
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { isMissing, run } from '../interop/tools.ts';
+import { releaseCommits } from '../support/cluster/released-build.ts';
 
 export const chart = join(import.meta.dirname, '../../deploy/helm/kvorum');
 export const lacksHelm = isMissing('kubernetes-helm', 'helm', [
@@ -44,4 +47,15 @@ export async function helm(
 export async function render(values: object): Promise<readonly Manifest[]> {
   const text = await helm(['template', 'kvorum', chart], { values });
   return parseAllDocuments(text).map((document) => document.toJS() as Manifest);
+}
+
+/** Returns the path of that release's chart, which lasts as long as the test. */
+export function releasedChart(release: keyof typeof releaseCommits): string {
+  const folder = mkdtempSync(join(tmpdir(), 'kvorum-chart-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const script = 'git archive "$0" deploy/helm | tar -xC "$1"';
+  execFileSync('sh', ['-c', script, releaseCommits[release], folder], {
+    cwd: join(chart, '../../..'),
+  });
+  return join(folder, 'deploy/helm/kvorum');
 }

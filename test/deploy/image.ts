@@ -12,6 +12,7 @@ export type Image = {
   readonly root: string;
   directory: string;
   user: string;
+  environment: Readonly<Record<string, string>>;
   entrypoint: readonly string[];
   command: readonly string[];
   healthCheck: readonly string[];
@@ -36,7 +37,15 @@ export async function buildImage(directory: string): Promise<Image> {
     const [from = '', ...steps] = stage.split('\n').filter((line) => line !== '');
     const root = join(directory, / AS (\w+)$/.exec(from)?.[1] ?? 'image');
     createRoot(root);
-    image = { root, directory: '/', user: '0:0', entrypoint: [], command: [], healthCheck: [] };
+    image = {
+      root,
+      directory: '/',
+      user: '0:0',
+      environment: {},
+      entrypoint: [],
+      command: [],
+      healthCheck: [],
+    };
     for (const step of steps) {
       const [, keyword, rest = ''] = /^(\w+) (.*)$/.exec(step) ?? [];
       const list = (): string[] => JSON.parse(rest.slice(rest.indexOf('['))) as string[];
@@ -48,8 +57,9 @@ export async function buildImage(directory: string): Promise<Image> {
       else if (keyword === 'ENTRYPOINT') image.entrypoint = list();
       else if (keyword === 'CMD') image.command = list();
       else if (keyword === 'HEALTHCHECK') image.healthCheck = list();
-      else if (!['ENV', 'EXPOSE', 'VOLUME'].includes(keyword ?? ''))
-        throw new Error(`cannot replay: ${step}`);
+      else if (keyword === 'ENV')
+        image.environment = { ...image.environment, ...Object.fromEntries([rest.split('=')]) };
+      else if (keyword !== 'EXPOSE') throw new Error(`cannot replay: ${step}`);
     }
   }
   if (image === undefined) throw new Error('the Dockerfile has no stage');

@@ -45,15 +45,20 @@ type PodSpec = {
 export class Kubelet {
   readonly #directory: string;
   readonly #image: Image;
-  /** Those of the first release, which an upgrade keeps. */
+  /** An upgrade keeps these. */
   readonly #secrets: readonly Manifest[];
   /** What new pods are made from. */
   manifests: readonly Manifest[];
 
-  constructor(directory: string, image: Image, manifests: readonly Manifest[]) {
+  constructor(
+    directory: string,
+    image: Image,
+    manifests: readonly Manifest[],
+    secrets: readonly Manifest[],
+  ) {
     this.#directory = directory;
     this.#image = image;
-    this.#secrets = manifests.filter(({ kind }) => kind === 'Secret');
+    this.#secrets = secrets;
     this.manifests = manifests;
   }
 
@@ -68,17 +73,17 @@ export class Kubelet {
     return new Pod(host, spec, this.#containerOf(name, spec, host));
   }
 
-  async runJob(host: Host): Promise<Outcome> {
-    return await run(this.#containerOf('job', this.#podSpec('Job'), host));
+  async runBackupJob(host: Host): Promise<Outcome> {
+    return await run(this.#containerOf('job', this.#podSpec('Job', 'kvorum-backup'), host));
   }
 
   deleteClaim(name: string): void {
     rmSync(join(this.#directory, name), { recursive: true });
   }
 
-  #podSpec(wanted: string, name?: string): PodSpec {
+  #podSpec(wanted: string, name: string): PodSpec {
     const workload = this.manifests.find(
-      ({ kind, metadata }) => kind === wanted && (name === undefined || metadata.name === name),
+      ({ kind, metadata }) => kind === wanted && metadata.name === name,
     )?.spec;
     return (workload as { template: { spec: PodSpec } }).template.spec;
   }
@@ -88,6 +93,7 @@ export class Kubelet {
     const { runAsUser, runAsGroup, fsGroup } = spec.securityContext;
     // The chart switches the variables of Services off, but they would do no harm.
     const environment: Record<string, string> = {
+      ...this.#image.environment,
       KVORUM_PORT: 'tcp://10.78.1.1:4512',
       KVORUM_SERVICE_HOST: '10.78.1.1',
     };

@@ -11,6 +11,7 @@ import { run } from '../interop/tools.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { lacksHelm, render } from './helm.ts';
+import { generateSecrets } from './jobs.ts';
 
 type PodSpec = {
   volumes: { name: string; secret?: { secretName: string; items: { key: string }[] } }[];
@@ -30,8 +31,9 @@ test.skipIf(lacksHelm)('a replica pod joins, becomes ready, and leaves on SIGTER
   const root = mkdtempSync(join(tmpdir(), 'kvorum-replica-pod-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const manifests = await render({ region: 'eu', zone: 'eu-1a', readReplicas: { enabled: true } });
+  const secrets = await generateSecrets(manifests);
   const secret = (name: string, key: string): string =>
-    atob(manifests.find(({ metadata }) => metadata.name === name)?.data?.[key] ?? '');
+    atob(secrets.find(({ metadata }) => metadata.name === name)?.data?.[key] ?? '');
   const deployment = manifests.find(({ kind }) => kind === 'Deployment')?.spec;
   const { volumes, containers } = (deployment as { template: { spec: PodSpec } }).template.spec;
   const [{ command, env, volumeMounts, readinessProbe }] = containers;

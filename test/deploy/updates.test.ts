@@ -1,13 +1,8 @@
 /** Updates the chart under the real StatefulSet controller. The test reports the pods' states, as kubelets would. */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { waitFor } from '../support/cluster/cluster-process.ts';
-import { releaseCommits } from '../support/cluster/released-build.ts';
 import { ApiServer, lacksApiServer } from './api-server.ts';
-import { chart, helm, lacksHelm } from './helm.ts';
+import { chart, helm, lacksHelm, releasedChart } from './helm.ts';
 
 type Pod = {
   metadata: { name: string; deletionGracePeriodSeconds?: number };
@@ -46,7 +41,10 @@ class Release {
 
   async upgrade(values: object, path = chart): Promise<string> {
     const { kubeconfig } = server;
-    return await helm(['upgrade', '--install', this.name, path], { values, kubeconfig });
+    return await helm(['upgrade', '--install', this.name, path, '--no-hooks'], {
+      values,
+      kubeconfig,
+    });
   }
 
   /** A pod is named without the release, as in `-g2-0`. */
@@ -132,16 +130,6 @@ async function obey(line = ''): Promise<void> {
   expect(response).toMatchObject({ status: 200 });
 }
 
-function releasedChart(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'kvorum-chart-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const script = 'git archive "$0" deploy/helm | tar -xC "$1"';
-  execFileSync('sh', ['-c', script, releaseCommits['0.5.0'], folder], {
-    cwd: join(chart, '../../..'),
-  });
-  return join(folder, 'deploy/helm/kvorum');
-}
-
 describe.skipIf(lacksHelm || lacksApiServer)('under the StatefulSet controller', () => {
   beforeAll(async () => {
     server = new ApiServer();
@@ -153,15 +141,15 @@ describe.skipIf(lacksHelm || lacksApiServer)('under the StatefulSet controller',
   });
   afterAll(async () => await server.close());
 
-  test('a release of 0.5.0 is upgraded one pod at a time', async () => {
-    const release = await Release.install({}, releasedChart());
+  test('a release of 0.6.0 is upgraded one pod at a time', async () => {
+    const release = await Release.install({}, releasedChart('0.6.0'));
     await release.upgrade({ image });
     for (const pod of ['-2', '-1', '-0']) await release.replace(pod);
     expect(await release.deleted()).toEqual({});
   });
 
   test('the chart of 0.5.0 stops a working pod while another is down', async () => {
-    const old = releasedChart();
+    const old = releasedChart('0.5.0');
     const release = await Release.install({}, old);
     await release.report('-0', false);
     await release.upgrade({ image }, old);
@@ -169,7 +157,7 @@ describe.skipIf(lacksHelm || lacksApiServer)('under the StatefulSet controller',
   });
 
   test('an upgrade is refused while a pod is down, and the printed commands replace that pod first', async () => {
-    const release = await Release.install({}, releasedChart());
+    const release = await Release.install({}, releasedChart('0.5.0'));
     await release.report('-0', false);
     const refusal = await release.upgrade({ image }).catch(String);
     const [pause, remove, resume] = refusal.match(/^ *kubectl .*/gm) ?? [];

@@ -257,7 +257,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'client/transport': ['crypto', 'http2', 'net'],
   client: ['buffer', 'fs', 'tls', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
-  deploy: ['http', 'https'],
+  deploy: ['fs', 'http', 'https'],
   examples: [],
   'examples/client': ['fs'],
   'examples/game': ['crypto', 'events', 'fs', 'http', 'stream', 'util'],

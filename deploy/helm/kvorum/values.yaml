@@ -16,8 +16,8 @@ membersRemovedDownTo: 0
 groups: 1
 groupsRemovedDownTo: 0
 
-# Whether pods whose volumes are all empty may begin a new cluster: always, never, or auto, which means until an upgrade
-# finds a ready pod in their group. With `helm template`, auto means always.
+# Whether pods whose volumes are all empty may begin a new cluster: always, never, or auto, which means until their
+# group has had a ready pod.
 bootstrap: auto
 
 autoHeal:
@@ -60,10 +60,6 @@ storage:
   size: 10Gi
   # Empty: the default class.
   className: ''
-
-# What generates the Secrets that you do not supply: helm, or a job in the cluster. Choose job for `helm template` and
-# Argo CD, under which Helm would generate new ones each time.
-secretsGenerator: helm
 
 auth:
   # A Secret with the keys cluster-secret, admin-token, metrics-token and token. Empty: generated once.

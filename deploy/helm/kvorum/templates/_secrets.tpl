@@ -1,12 +1,7 @@
-{{/* What the two generators of Secrets share. */}}
-
-{{/* Empty unless the job generates them. */}}
-{{- define "kvorum.hasSecretsJob" -}}
-{{ if eq (toString .Values.secretsGenerator) "job" }}true{{ end }}
-{{- end }}
-
+{{/* An upgrade keeps the validity, because some clients reject a longer one. */}}
 {{- define "kvorum.certificateDays" -}}
-{{ .Values.tls.days | default 3650 }}
+{{- $stored := lookup "v1" "Secret" .Release.Namespace (include "kvorum.tlsSecret" .) -}}
+{{ .Values.tls.days | default (dig "metadata" "annotations" "kvorum/days" 3650 $stored) }}
 {{- end }}
 
 {{/* The DNS names of the generated certificate, as JSON. */}}
@@ -19,8 +14,4 @@
 {{- end }}
 {{- $hosts = concat $hosts (list (printf "*.%s" (include "kvorum.podDomain" .)) (printf "*.%s" (include "kvorum.replicaDomain" .)) "localhost") .Values.tls.extraNames }}
 {{- toJson $hosts }}
-{{- end }}
-
-{{- define "kvorum.randomWarning" -}}
-# WARNING: `helm template` generates this anew each time, which locks clients out. Set secretsGenerator=job.
 {{- end }}
