@@ -18,7 +18,7 @@ export async function openSource(path: string): Promise<AsyncIterable<Uint8Array
 
 /**
  * Writes a temporary file beside `path`, and renames it once `fill` has succeeded. After a failure or Ctrl-C, `path`
- * is as it was. A device or pipe is written directly.
+ * is as it was. A new file is private. A device or pipe is written directly.
  */
 export async function replaceFile<T>(
   path: string,
@@ -38,7 +38,7 @@ export async function replaceFile<T>(
   // The process exits without waiting for an interrupted command.
   const endInterrupts = io.onInterrupt(removePartial);
   try {
-    const file = await open(partial, 'wx', existing?.mode).catch(failure(path, 'written'));
+    const file = await open(partial, 'wx', existing?.mode ?? 0o600).catch(failure(path, 'written'));
     let result: T;
     try {
       result = await fill(async (data) => await file.writeFile(data));

@@ -45,7 +45,7 @@ export function transferCommands(deps: {
   const importCommand = addSourceOptions(new Command('import'))
     .description('copy entries and messages from a file or another server')
     .argument('<source>', 'file, KV Connect URL, or - for standard input')
-    .option('--prefix <key>', 'only the entries under this prefix, and no messages')
+    .option('--prefix <key>', 'only the entries under this prefix, and no messages or schedules')
     .addOption(
       choiceOption(
         '--if-exists <action>',
@@ -68,6 +68,10 @@ export function transferCommands(deps: {
       "keep the order of keys that hold Deno Deploy's versionstamps; can be repeated",
       collect,
     )
+    .option(
+      '--keep-versionstamps',
+      "leave Deno Deploy's versionstamps in keys unchanged, although new keys sort before them",
+    )
     .option('--dry-run', 'check the source and count, but write nothing')
     .addHelpText('after', importHelp)
     .action(async (source: string, _: unknown, command: Command) => {
@@ -81,7 +85,7 @@ export function transferCommands(deps: {
   const exportCommand = addTargetOptions(new Command('export'))
     .description('copy entries and messages to a file that Deno can read')
     .argument('<target>', 'file, or - for standard output')
-    .option('--prefix <key>', 'only the entries under this prefix, and no messages')
+    .option('--prefix <key>', 'only the entries under this prefix, and no messages or schedules')
     .option('--from <url>', 'read this KV Connect server instead of a cluster')
     .addOption(
       choiceOption(
@@ -90,7 +94,7 @@ export function transferCommands(deps: {
         ['strong', 'eventual'],
       ),
     )
-    .option('--indexes', 'also write the indexes, as ordinary keys that Deno can read')
+    .option('--indexes', 'write the indexes as ordinary keys that Deno can read')
     .option('--yes', 'replace an existing file without asking')
     .option('--dry-run', 'read and count, but write nothing')
     .addHelpText('after', exportHelp)

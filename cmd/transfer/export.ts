@@ -8,7 +8,7 @@ import {
   writeFile,
   writeStream,
 } from '../../tools/transfer/index.ts';
-import type { Item, Source } from '../../tools/transfer/index.ts';
+import type { Source, SourcePages } from '../../tools/transfer/index.ts';
 import { expandHome } from '../input/path.ts';
 import { parseReadOptions } from '../kv/read-options.ts';
 import { requireConfirmation } from '../common/confirm.ts';
@@ -38,19 +38,19 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
     throw new UsageError('a SQLite file is binary; redirect standard output, or name a file');
   }
   const options = { ...run.file, format, notes };
-  const write = async (items: AsyncIterable<readonly Item[]>, source?: Source): Promise<void> => {
+  const write = async (items: SourcePages, source?: Source): Promise<void> => {
     const exists = path !== undefined && (await isReplaceable(path));
     if (exists && isDryRun) notes.add(`${given} exists, and would be replaced`);
     else if (exists && raw.yes !== true) {
       await requireConfirmation(io, { preview: `replace ${given}`, effect: `replaces ${given}` });
     }
     const counts = { entries: 0, messages: 0 };
-    const pages = async function* (): AsyncGenerator<readonly Item[]> {
+    const pages = async function* (): SourcePages {
       for await (const page of items) {
         for (const item of page) {
           // A table has no messages.
           if (item.kind === 'message') counts.messages += format === 'csv' ? 0 : 1;
-          else if (!isBlobPart(item.key)) counts.entries += 1;
+          else if (item.kind === 'entry' && !isBlobPart(item.key)) counts.entries += 1;
         }
         // Progress would mix with the data.
         if (path !== undefined || !io.stdoutIsTerminal) run.showProgress('exporting', counts);

@@ -77,7 +77,8 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
   }
 }
 
-function readRewrites({ expire = [], mapVersionstamps = [] }: RawImport): Rewrites {
+function readRewrites(raw: RawImport): Rewrites {
+  const { expire = [], mapVersionstamps = [], keepVersionstamps = false } = raw;
   const expiries = expire.map((text) => {
     const at = text.lastIndexOf('=');
     if (at === -1)
@@ -85,7 +86,8 @@ function readRewrites({ expire = [], mapVersionstamps = [] }: RawImport): Rewrit
     const ms = valueOf('--expire', parseDuration(text.slice(at + 1), { min: 1 }));
     return { prefix: encodeKey(parsePrefix(text.slice(0, at).trim())), ms };
   });
-  return { expiries, mappedPrefixes: mapVersionstamps.map((text) => encodeKey(parsePrefix(text))) };
+  const mappedPrefixes = mapVersionstamps.map((text) => encodeKey(parsePrefix(text)));
+  return { expiries, mappedPrefixes, keepsVersionstamps: keepVersionstamps };
 }
 
 async function chooseSource(

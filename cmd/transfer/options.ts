@@ -21,6 +21,7 @@ export type RawImport = RawTransfer & {
   readonly verify?: boolean;
   readonly expire?: readonly string[];
   readonly mapVersionstamps?: readonly string[];
+  readonly keepVersionstamps?: boolean;
 };
 
 export type RawExport = RawTransfer & {

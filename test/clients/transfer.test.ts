@@ -179,8 +179,9 @@ test('an export with --indexes has what the cluster reads, in both formats and f
     kv.createIndex('bad', { on: ['users'], fields: ['tags[]'], unique: true }),
   ).rejects.toThrow('bad');
   expect(await kvorum('indexed', ['export', at('plain.db')])).toMatch(
-    /^note: indexes were left out: bad, by_email.*\nexported 4 entries/,
+    /^note: the index bad was left out.*\nnote: the indexes are in .*--indexes.*\nexported 4 entries/,
   );
+  expect((await deno('list', 'plain.db')).entries.join()).not.toContain('by_email');
   expect(await kvorum('indexed', ['export', '-', '--prefix', 'other/'])).not.toContain('note');
   expect(await kvorum('indexed', ['export', '-', '--prefix', 'users/#2', '--indexes'])).toContain(
     'exported 2 entries',

@@ -31,7 +31,7 @@ test('a schedule that every instance declares has one message for each tick, alt
   await waitFor('a later tick', () => [...ticks.values()].find((tick) => tick > recoveredAt));
 
   expect((await kvorum('queue', 'schedule', 'list')).stdout).toMatch(/beat .* Asia\/Tokyo .* 8/);
-  expect((await kvorum('export', '-')).stderr).toContain('schedules were left out: 1');
+  expect((await kvorum('export', '-')).stdout).toContain('"kind":"schedule","name":"beat"');
   await kvorum('queue', 'schedule', 'delete', 'beat');
   await expect(kvorum('queue', 'schedule', 'delete', 'beat')).rejects.toMatchObject({ code: 3 });
   await waitFor(

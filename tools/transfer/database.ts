@@ -3,7 +3,7 @@ import type { ScrubStatus } from '../../api/index.ts';
 import { encodeCursor, inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
+import { ClusterClient, isUnknownMethod, KvorumCallError } from '../../client/core/index.ts';
 import type {
   ClusterPin,
   KvorumClient,
@@ -12,10 +12,11 @@ import type {
   QueueCalls,
 } from '../../client/core/index.ts';
 import { readHeader, splitBlob } from './blobs.ts';
+import { toIndexDefinition, toScheduleDefinition } from './definitions.ts';
 import { isMarkerKey } from './import/marker.ts';
 import { chooseIndexes, IndexKeys, listIndexes } from './indexes.ts';
-import { asBuffer } from './item.ts';
-import type { Entry, Message, Notes, Pages } from './item.ts';
+import { asBuffer, schedulesLeftOut } from './item.ts';
+import type { Definition, Entry, Message, Notes, Pages, SourcePages } from './item.ts';
 import { earlyMessageBytesMax, readMessages, type MessagePage } from './messages.ts';
 
 const statusTimeoutMs = 3000;
@@ -24,12 +25,12 @@ const blobsAtOnce = { countMax: 32, bytesMax: inlineBlob.chunksMax * inlineBlob.
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs' | 'call'>;
-  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules' | 'cancel'>;
+  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules' | 'setSchedule' | 'cancel'>;
   /** Leaves out the entries up to this key. */
   readonly startsAfter?: Uint8Array | undefined;
   /** Default: strong reads. */
   readonly reads?: { readonly consistency: 'eventual' };
-  /** Adds the keys of the ready indexes as entries. */
+  /** Adds the keys of the ready indexes as entries, in place of the indexes' definitions. */
   readonly withIndexes?: boolean;
   /** Default: every blob is read. */
   readonly keepsBlob?: (key: Uint8Array) => Promise<boolean>;
@@ -68,11 +69,21 @@ export function salvageOf(kv: ClusterClient, options: KvorumClientOptions): Salv
   };
 }
 
-/** Yields the entries under `prefix`, the messages, and any index keys. `notes` learns what is not from one snapshot. */
-export async function* readDatabase(database: Database, prefix: Uint8Array, notes: Notes): Pages {
-  const choice = { prefix, isWanted: database.withIndexes === true };
-  const indexes = await listIndexes(database.kv, database.reads !== undefined);
-  const indexKeys = new IndexKeys(chooseIndexes(indexes, choice, notes));
+/** Yields the definitions, the entries under `prefix`, the messages, and any index keys. `notes` learns what is not from one snapshot. */
+export async function* readDatabase(
+  database: Database,
+  prefix: Uint8Array,
+  notes: Notes,
+): SourcePages {
+  const asKeys = database.withIndexes === true;
+  const all = await listIndexes(database.kv, database.reads !== undefined);
+  const indexes = chooseIndexes(all, { prefix, asKeys }, notes);
+  const definitions = [
+    ...(asKeys ? [] : indexes.map(toIndexDefinition)),
+    ...(await readSchedules(database, prefix, notes)),
+  ];
+  if (definitions.length > 0) yield definitions;
+  const indexKeys = new IndexKeys(asKeys ? indexes : []);
   const messages = readMessages(database, prefix, notes);
   try {
     yield* readItems(database, prefix, { indexKeys, messages }, notes);
@@ -81,6 +92,20 @@ export async function* readDatabase(database: Database, prefix: Uint8Array, note
     await messages.return();
     await indexKeys.close();
   }
+}
+
+async function readSchedules(
+  { queues, reads }: Database,
+  prefix: Uint8Array,
+  notes: Notes,
+): Promise<readonly Definition[]> {
+  const all = await queues.schedules({ eventual: reads !== undefined }).catch((error: unknown) => {
+    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
+    throw error;
+  });
+  if (prefix.length === 0) return all.map(toScheduleDefinition);
+  if (all.length > 0) notes.add(schedulesLeftOut);
+  return [];
 }
 
 async function* readItems(

@@ -6,6 +6,7 @@
  *   json/, csv/           more file formats; documents/ has what they share, such as keys that the user names
  *   connect/, database    live servers: any that Deno can open, and Kvorum
  *   blobs                 blobs as entries, and back
+ *   definitions           indexes and schedules as JSON
  *   indexes               index keys as entries
  *   import/               validates, batches and commits, and resumes where it was stopped
  *   sync/                 repeats an import, and writes only the differences
@@ -16,8 +17,15 @@ export type { Database } from './database.ts';
 export { TransferError } from './errors.ts';
 export { importItems, type Rewrites } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
+export { findStampedPrefixes, UnmappedKeysError } from './import/stamped-keys.ts';
 export type { Format, TextOptions } from './format.ts';
-export { encodings, messagesLeftOut, type Item, type Source } from './item.ts';
+export {
+  encodings,
+  messagesLeftOut,
+  schedulesLeftOut,
+  type Source,
+  type SourcePages,
+} from './item.ts';
 export { parseMetadata, type ConnectRequest } from './connect/metadata.ts';
 export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';

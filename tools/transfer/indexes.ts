@@ -20,24 +20,23 @@ export function isAtOrUnder(prefix: Uint8Array, key: Uint8Array): boolean {
   return isUnder(prefix, key) || asBuffer(prefix).equals(key);
 }
 
-/** Returns the indexes to write with the entries under `prefix`, and notes the others that cover any of them. */
+export function overlaps(index: { readonly prefix: Uint8Array }, prefix: Uint8Array): boolean {
+  return isAtOrUnder(prefix, index.prefix) || isUnder(index.prefix, prefix);
+}
+
+/** Returns the indexes to export with the entries under `prefix`. Only a ready index has keys. */
 export function chooseIndexes(
   all: readonly IndexInfo[],
-  { prefix, isWanted }: { readonly prefix: Uint8Array; readonly isWanted: boolean },
+  { prefix, asKeys }: { readonly prefix: Uint8Array; readonly asKeys: boolean },
   notes: Notes,
 ): readonly IndexInfo[] {
-  const indexes = all.filter(
-    (index) => isAtOrUnder(prefix, index.prefix) || isUnder(index.prefix, prefix),
-  );
-  if (!isWanted && indexes.length > 0) {
-    notes.add(
-      `indexes were left out: ${indexes.map(({ name }) => name).join(', ')}; create them in the target, or write them as ordinary keys with kvorum export --indexes`,
-    );
-    return [];
-  }
-  for (const { name, state } of indexes)
-    if (state !== 'ready') notes.add(`the index ${name} was left out: its state is ${state}`);
-  return indexes.filter(({ state }) => state === 'ready');
+  return all.filter((index) => {
+    const { name, state } = index;
+    if (!overlaps(index, prefix)) return false;
+    if (state === 'ready' || (state === 'building' && !asKeys)) return true;
+    notes.add(`the index ${name} was left out: its state is ${state}`);
+    return false;
+  });
 }
 
 /** Keeps the indexed entries in a file until the last was exported, since no index key may split a blob's parts. */

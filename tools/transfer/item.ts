@@ -1,5 +1,5 @@
 /** What is transferred. Keys are encoded, and values are the stored bytes. */
-import { decodeKey, type Value } from '../../api/model/index.ts';
+import { decodeKey, type IndexDefinition, type Value } from '../../api/model/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 
 export type Entry = {
@@ -30,12 +30,29 @@ export type Message = {
   /** The messages of a key travel in their order. */
   readonly orderingKey?: string | undefined;
   readonly line?: number;
+  /** In an import: the same whenever a source has this message. */
+  readonly importId?: string;
 };
 
 export type Item = Entry | Message;
 
+export type ScheduleDefinition = Pick<Message, 'topic' | 'payload' | 'backoffMs'> & {
+  readonly kind: 'schedule';
+  readonly name: string;
+  readonly cron: string;
+  readonly timeZone: string;
+  readonly skipIfQueued: boolean;
+  /** Empty for none. */
+  readonly orderingKey: string;
+};
+
+export type Definition = (IndexDefinition & { readonly kind: 'index' }) | ScheduleDefinition;
+
 /** Items travel in pages of bounded size, because an `await` for each would cost more than the item. */
 export type Pages<T = Item> = AsyncIterable<readonly T[]>;
+
+/** An export begins with its definitions, so that an import can refuse one before it writes. */
+export type SourcePages = Pages<Item | Definition>;
 
 export type Source = {
   /** The same whenever this source is opened, so that an import finds its progress. */
@@ -51,11 +68,11 @@ export type Source = {
   readonly position?: () => Position;
   /** Names the data behind a URL, which may have several names, or lead to several databases. */
   readonly identify?: () => Promise<string>;
-  readonly read: () => Pages;
+  readonly read: () => SourcePages;
   /** Goes on after an entry that `read` has yielded, even if the source has changed. */
-  readonly readAfter?: (key: Uint8Array) => Pages;
+  readonly readAfter?: (key: Uint8Array) => SourcePages;
   /** Yields the entries in key order, and then the messages. */
-  readonly readSorted?: (cuts: readonly Cut[]) => Pages;
+  readonly readSorted?: (cuts: readonly Cut[]) => SourcePages;
   readonly close: () => void;
 };
 
@@ -75,10 +92,17 @@ export type Notes = Set<string> & {
 export const messagesLeftOut =
   'queued messages were left out, because they have no key for --prefix to match';
 
+export const schedulesLeftOut =
+  'schedules were left out, because they have no key for --prefix to match';
+
 /** By the number that Deno's SQLite files and KV Connect use. */
 export const encodings = [undefined, 'v8', 'le64', 'bytes'] as const;
 
 const shownCharactersMax = 200;
+
+export function isDefinition(item: Item | Definition): item is Definition {
+  return item.kind === 'index' || item.kind === 'schedule';
+}
 
 /** As in a list, a key is not under itself. */
 export function isUnder(prefix: Uint8Array, key: Uint8Array): boolean {

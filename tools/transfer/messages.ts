@@ -1,6 +1,6 @@
 /** Reads the queued messages of a database for an export. */
 import { queueMethods } from '../../api/index.ts';
-import { isUnknownMethod, type KvorumClient, type QueueCalls } from '../../client/core/index.ts';
+import type { KvorumClient, QueueCalls } from '../../client/core/index.ts';
 import { messagesLeftOut, type Message, type Notes } from './item.ts';
 import { Spool } from './spool.ts';
 
@@ -16,7 +16,7 @@ const releasedLeftOut =
 
 type Queues = {
   readonly kv: Pick<KvorumClient, 'call'>;
-  readonly queues: Pick<QueueCalls, 'stats' | 'schedules'>;
+  readonly queues: Pick<QueueCalls, 'stats'>;
   readonly reads?: { readonly consistency: 'eventual' };
 };
 
@@ -44,11 +44,6 @@ export async function* readMessages(
       `dead letters of ${queue} were left out: ${deadLetters}; kvorum backup save includes them`,
     );
   }
-  const { length } = await queues.schedules({ eventual }).catch((error: unknown) => {
-    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
-    throw error;
-  });
-  if (length > 0) notes.add(`schedules were left out: ${length}; kvorum backup save includes them`);
   if (prefix.length > 0) {
     if (stats.some((queue) => queue.messages > 0)) notes.add(messagesLeftOut);
     return;

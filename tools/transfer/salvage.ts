@@ -5,7 +5,7 @@ import { kindOf, recordKinds, type ByKind } from '../../storage/kv/records/index
 import { readDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import { asBuffer, describe } from './item.ts';
-import type { Notes, Pages } from './item.ts';
+import type { Notes, SourcePages } from './item.ts';
 
 /** The node has no leader unless it is the only voter. */
 const eventual = { consistency: 'eventual' } as const;
@@ -43,7 +43,11 @@ const meaningOfLoss =
   'where keys are named as lost, an entry may be missing, have an older value, or be back after its deletion';
 
 /** Like `readDatabase`, and tolerates damage if the node is being salvaged. */
-export async function* readIntact(database: Database, prefix: Uint8Array, notes: Notes): Pages {
+export async function* readIntact(
+  database: Database,
+  prefix: Uint8Array,
+  notes: Notes,
+): SourcePages {
   const { salvage } = database;
   const isOn = await salvage?.isOn();
   yield* (isOn === true ? readPastDamage : readDatabase)(database, prefix, notes);
@@ -61,7 +65,7 @@ export async function* readIntact(database: Database, prefix: Uint8Array, notes:
   }
 }
 
-async function* readPastDamage(database: Database, prefix: Uint8Array, notes: Notes): Pages {
+async function* readPastDamage(database: Database, prefix: Uint8Array, notes: Notes): SourcePages {
   const { kv } = database;
   // A blob is read twice, because one that breaks off would make the file invalid.
   const keepsBlob = async (key: Uint8Array): Promise<boolean> => {

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A path for a temporary file, in a private directory. An interrupted command exits at once, which removes it too. */
+/** An empty temporary file, in a private directory. An interrupted command exits at once, which removes it too. */
 export class Scratch {
   readonly path: string;
   readonly #directory: string;
@@ -10,6 +10,8 @@ export class Scratch {
     this.#directory = mkdtempSync(join(parent, '.kvorum-partial-'));
     this.path = join(this.#directory, 'data');
     process.once('exit', this.remove);
+    // An export keeps this mode when it leaves the directory, and SQLite gives it to its side files.
+    writeFileSync(this.path, '', { mode: 0o600 });
   }
 
   readonly remove = (): void => {

@@ -9,12 +9,15 @@ import { briefReasonOf } from '../../base/errors.ts';
 import { chooseReader, type Reader } from './documents/reader.ts';
 import { requireNoRepeats } from './documents/repeats.ts';
 import { invalidSource, TransferError } from './errors.ts';
+import { overlaps } from './indexes.ts';
 import {
   isUnder,
   messagesLeftOut,
+  schedulesLeftOut,
+  type Definition,
   type Item,
   type Notes,
-  type Pages,
+  type SourcePages,
   type Source,
 } from './item.ts';
 import type { Format, TextOptions } from './format.ts';
@@ -27,7 +30,7 @@ const backupAdvice = 'a Kvorum backup is read by kvorum backup restore';
 
 export type SourceOptions = TextOptions & {
   readonly format?: Format | undefined;
-  /** Empty selects all entries, and the messages. */
+  /** Empty selects all entries, the messages and the schedules. */
   readonly prefix: Uint8Array;
   readonly notes: Notes;
 };
@@ -49,7 +52,7 @@ export async function openFile(given: string, options: SourceOptions): Promise<S
   if (reader === 'sqlite') return await openSqlite(path, path, options);
   if (reader !== 'ndjson') return openText(path, path, reader, options);
   const { begin, position } = watchReads(path);
-  const read = async function* (): Pages {
+  const read = async function* (): SourcePages {
     const { head, bytes } = await begin();
     yield* select(readNdjson(head, bytes, options.notes), options);
   };
@@ -70,18 +73,19 @@ export async function openStream(
         : openText(name, copy, reader, options),
     );
   }
-  const read = (): Pages => select(readNdjson(content.head, content.bytes, options.notes), options);
+  const read = (): SourcePages =>
+    select(readNdjson(content.head, content.bytes, options.notes), options);
   return { name, isRepeatable: false, read, close: () => undefined };
 }
 
 /** JSON or CSV. Yields nothing before the whole file is known to be well formed, and to repeat no key. */
 function openText(name: string, path: string, reader: Reader, options: SourceOptions): Source {
   const { begin, position } = watchReads(path);
-  const readOnce = async function* (): Pages {
+  const readOnce = async function* (): SourcePages {
     yield* select(reader((await begin()).bytes), options);
   };
   let check: Promise<void> | undefined;
-  const read = async function* (): Pages {
+  const read = async function* (): SourcePages {
     await (check ??= requireNoRepeats(readOnce));
     yield* readOnce();
   };
@@ -103,7 +107,7 @@ function watchReads(
 async function openSqlite(name: string, path: string, options: SourceOptions): Promise<Source> {
   const { SqliteReader } = await import('./sqlite/reader.ts');
   const reader = new SqliteReader(path, options.notes);
-  const read = (): Pages => select(reader.read(options.prefix), options);
+  const read = (): SourcePages => select(reader.read(options.prefix), options);
   const position: Source['position'] = () => reader.position(options.prefix);
   return {
     name,
@@ -135,8 +139,10 @@ async function openCopy(
   }
 }
 
-async function* select(pages: Pages, { prefix, notes }: SourceOptions): Pages {
-  const isSelected = (item: Item): boolean => {
+async function* select(pages: SourcePages, { prefix, notes }: SourceOptions): SourcePages {
+  const isSelected = (item: Item | Definition): boolean => {
+    if (item.kind === 'index') return overlaps(item, prefix);
+    if (item.kind === 'schedule') notes.add(schedulesLeftOut);
     if (item.kind === 'message') notes.add(messagesLeftOut);
     return item.kind === 'entry' && isUnder(prefix, item.key);
   };

@@ -9,7 +9,7 @@ import { briefReasonOf } from '../../base/errors.ts';
 import { writeCsv } from './csv/writer.ts';
 import { TransferError } from './errors.ts';
 import type { Format } from './format.ts';
-import type { Notes, Pages } from './item.ts';
+import type { Notes, SourcePages } from './item.ts';
 import { writeNdjson } from './ndjson/writer.ts';
 import { Scratch } from './scratch.ts';
 
@@ -38,7 +38,7 @@ export async function isReplaceable(path: string): Promise<boolean> {
 
 export async function writeStream(
   write: (bytes: Uint8Array) => Promise<void>,
-  pages: Pages,
+  pages: SourcePages,
   options: TargetOptions,
 ): Promise<void> {
   for await (const bytes of encodeItems(pages, options)) await write(bytes);
@@ -47,7 +47,7 @@ export async function writeStream(
 /** A name that ends in `.gz` is compressed. */
 export async function writeFile(
   given: string,
-  pages: Pages,
+  pages: SourcePages,
   options: TargetOptions & { readonly mayReplace: boolean },
 ): Promise<void> {
   let scratch: Scratch | undefined;
@@ -88,7 +88,7 @@ async function publish(from: string, to: string, mayReplace: boolean): Promise<v
 
 /** Yields the bytes of the file. */
 export async function* encodeItems(
-  pages: Pages,
+  pages: SourcePages,
   options: TargetOptions,
 ): AsyncGenerator<Uint8Array> {
   if (options.format === 'ndjson' || options.format === 'csv') {
@@ -106,7 +106,11 @@ export async function* encodeItems(
   }
 }
 
-async function writeSqlite(path: string, pages: Pages, { notes }: TargetOptions): Promise<void> {
+async function writeSqlite(
+  path: string,
+  pages: SourcePages,
+  { notes }: TargetOptions,
+): Promise<void> {
   await (await import('./sqlite/writer.ts')).writeSqlite(path, pages, notes);
 }
 

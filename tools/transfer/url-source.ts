@@ -5,7 +5,7 @@ import { ConnectServer, type ServerOptions } from './connect/server.ts';
 import { openDatabase } from './database.ts';
 import { TransferError } from './errors.ts';
 import { keyAfter, rangeOf } from './item.ts';
-import type { Cut, Notes, Pages, Source } from './item.ts';
+import type { Cut, Notes, SourcePages, Source } from './item.ts';
 import { readIntact } from './salvage.ts';
 
 const weekMs = 7 * 86_400_000;
@@ -43,7 +43,7 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   }
   const tell = (): void => options.onWait?.('waiting for the source: it does not respond');
 
-  const read = async function* (startsAfter?: Uint8Array): Pages {
+  const read = async function* (startsAfter?: Uint8Array): SourcePages {
     let timer = clock.after(timeoutMs, tell);
     try {
       for await (const page of readIntact({ ...database, startsAfter }, prefix, notes)) {
@@ -73,7 +73,7 @@ export function openKvConnect(url: URL, options: UrlOptions): Required<Omit<Sour
   const name = url.origin + url.pathname;
   const server = new ConnectServer(url, options);
   const [first, end] = rangeOf(prefix);
-  const read = async function* (start: Uint8Array, cuts?: readonly Cut[]): Pages {
+  const read = async function* (start: Uint8Array, cuts?: readonly Cut[]): SourcePages {
     let isFirst = start === first;
     for await (const page of readRange(server, { start, end }, cuts)) {
       notes.add(

@@ -6,7 +6,7 @@ import { runTransfer } from '../../support/transfer/run-command.ts';
 
 const start = shareMoving();
 
-test.each([[[]], [['--map-versionstamps', 'log/']]])(
+test.each([[['--keep-versionstamps']], [['--keep-versionstamps', '--map-versionstamps', 'log/']]])(
   'an import with the flags %j resumes after the last key, although the source has changed',
   async (flags) => {
     const { hosted, kv, run } = await start();
@@ -66,17 +66,28 @@ async function startChat() {
     hosted.set(['last'], { stamp, text: 'ő' });
   };
   for (let id = 0; id < 2000; id += 1) post(id);
+  for (let id = 0; id < 2000; id += 1) hosted.set(['before the chat', id], id);
   hosted.set(['ids', '0100aaaaaaaaaaaaaaaa'], 'a random id');
   const log = async () =>
     (await Array.fromAsync(kv.list({ prefix: ['chat'] }))).map(({ value }) => value);
   return { ...moving, post, log };
 }
 
-test('an import names the prefixes and values that hold versionstamps', async () => {
-  const { hosted, run } = await startChat();
-  const printed = await run('import', hosted.url);
-  expect(printed).toContain('import with --map-versionstamps chat/\n');
-  expect(printed).toContain('stay unchanged: 1, as under the key ["last"]');
+test('nothing is imported from a URL or its export until the keys with versionstamps are mapped or kept', async () => {
+  const { hosted, run, path, stored, wanted } = await startChat();
+  await run('export', path('chat.sqlite3'), '--from', hosted.url);
+  for (const source of [hosted.url, path('chat.sqlite3')])
+    for (const flags of [[], ['--sync'], ['--dry-run']])
+      expect(await run('import', source, ...flags)).toMatch(
+        /^exit 4: .*add --map-versionstamps chat\/, .*add --keep-versionstamps$/,
+      );
+  expect(await stored()).toEqual([]);
+  expect(await run('import', hosted.url, '--map-versionstamps', 'chat/', '--dry-run')).toContain(
+    'stay unchanged: 1, as under the key ["last"]',
+  );
+  await run('import', hosted.url, '--sync', '--keep-versionstamps');
+  expect(await stored()).toEqual(wanted());
+  expect(await run('import', hosted.url, '--verify')).toContain('equals');
 });
 
 test('mapped keys keep their order, in repeats too, and new keys come after them', async () => {
@@ -84,7 +95,7 @@ test('mapped keys keep their order, in repeats too, and new keys come after them
   const flags = ['--map-versionstamps', 'chat/'];
   expect(await sync(...flags)).toContain('mapped from 0100… to 0001…: 2000');
   post(2000);
-  expect(await sync('--delete')).toContain(
+  expect(await sync('--delete', '--keep-versionstamps')).toContain(
     'the last pass had other --expire or --map-versionstamps',
   );
   expect(await sync(...flags, '--delete')).toContain('1 added, 1 changed, 0 deleted');

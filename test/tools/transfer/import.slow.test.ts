@@ -104,9 +104,9 @@ test('does not resume from a source that has changed, unless it starts over', as
   const { run, totals } = await start();
   await expect(run(lines, failAt(3))).rejects.toThrow('killed');
   const changed = [typedLine(-1), ...lines];
-  await expect(run(changed)).rejects.toThrow('enqueues 100 messages a second time');
+  await expect(run(changed)).rejects.toThrow('start over with --restart');
   await run(changed, undefined, true);
-  expect(await totals()).toEqual({ entries: 1081, messages: 220 });
+  expect(await totals()).toEqual({ entries: 1081, messages: 120 });
 });
 
 test('a repeated key is a conflict, and leaves no marker', async () => {
@@ -125,7 +125,7 @@ test('finds a key that the batch before is still committing', async () => {
   );
 });
 
-test('finds an existing key in a batch that is checked ahead', async () => {
+test('finds an existing key in a later batch', async () => {
   const { run } = await start();
   await run([typedLine(1002)]);
   await expect(run(sorted(0, 1005))).rejects.toThrow('the key ["n",1002] exists');

@@ -63,6 +63,7 @@ async function start(keepsVersion = false) {
     await importItems(source, database, {
       ...options,
       ifExists: 'fail',
+      keepsVersionstamps: true,
       onProgress: () => undefined,
     });
     return formatVersionstamp((await kv.read([])).readAt.versionstamp ?? prefix);
@@ -88,11 +89,10 @@ test.each([
 test.each([hosted, stampOf(2 ** 53 - 2), 'f'.repeat(20)])(
   '%s leaves the range alone',
   async (stamp) => {
-    const { load, notes } = await start();
+    const { load } = await start();
     const before = stampOf((Date.now() - 60_000) * 1024);
     const after = await load([entryOf(stamp, stamp)]);
     expect([before < after, after < high]).toEqual([true, true]);
-    expect([...notes].join().includes('sort before')).toBe(stamp.startsWith('0'));
   },
 );
 

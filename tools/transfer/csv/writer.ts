@@ -1,12 +1,12 @@
 /** Writes a table (see columns.ts). The header needs the fields of all values, so the rows wait in a temporary file. */
 import { createReadStream } from 'node:fs';
-import { appendFile, writeFile } from 'node:fs/promises';
+import { appendFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { invariant } from '../../../base/invariant.ts';
 import { decodeKey } from '../../../api/model/index.ts';
 import { formatKey, valueToJson } from '../../../api/tagged-json/index.ts';
 import type { FieldType } from '../documents/types.ts';
-import type { Entry, Notes, Pages } from '../item.ts';
+import type { Entry, Notes, SourcePages } from '../item.ts';
 import { readLines } from '../ndjson/lines.ts';
 import { isFields } from '../ndjson/typed-reader.ts';
 import { Scratch } from '../scratch.ts';
@@ -19,16 +19,17 @@ const columnName = /^(?![$\s])[^\p{C}]{1,60}(?<!\s)$/u;
 /** The tagged JSON of each cell, by column. */
 type Row = [name: string, json: unknown][];
 
-export async function* writeCsv(pages: Pages, notes: Notes): AsyncGenerator<Uint8Array> {
+export async function* writeCsv(pages: SourcePages, notes: Notes): AsyncGenerator<Uint8Array> {
   const types = new Map<string, FieldType>([[keyColumn, 'text']]);
   const scratch = new Scratch(tmpdir());
   try {
-    await writeFile(scratch.path, '');
     for await (const page of pages) {
       let lines = '';
       for (const item of page) {
         if (item.kind === 'message')
           notes.add('queued messages were left out: CSV has only entries');
+        else if (item.kind !== 'entry')
+          notes.add(`the ${item.kind} ${item.name} was left out: CSV has only entries`);
         else lines += `${JSON.stringify(addTypes(toRow(item, types), types))}\n`;
       }
       await appendFile(scratch.path, lines);

@@ -1,14 +1,14 @@
 /** Chooses the reader of a text file, from its start and the user's options. */
 import { invalidSource } from '../errors.ts';
 import type { Format, TextOptions } from '../format.ts';
-import { shorten, type Notes, type Pages } from '../item.ts';
+import { shorten, type Notes, type SourcePages } from '../item.ts';
 import { readDocuments } from '../json/documents.ts';
 import { readEntries } from '../json/entries.ts';
 import { KeyTemplate } from './key-template.ts';
 import { previewOf, readText } from './text.ts';
 import { parseTypes } from './types.ts';
 
-export type Reader = (bytes: AsyncIterable<Uint8Array>) => Pages;
+export type Reader = (bytes: AsyncIterable<Uint8Array>) => SourcePages;
 
 type Options = TextOptions & { readonly format?: Format | undefined; readonly notes: Notes };
 

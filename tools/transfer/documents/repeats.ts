@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { appendFile, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { invalidSource } from '../errors.ts';
-import { describe, type Entry, type Pages } from '../item.ts';
+import { describe, type Entry, type Pages, type SourcePages } from '../item.ts';
 import { Scratch } from '../scratch.ts';
 
 const digestBytes = 16;
@@ -16,7 +16,7 @@ type Repeat = readonly [first: number, second: number];
 
 /** Rejects with `TransferError`. */
 export async function requireNoRepeats(
-  read: () => Pages,
+  read: () => SourcePages,
   roundKeys: number = roundKeysMax,
 ): Promise<void> {
   const scratch = new Scratch(tmpdir());
@@ -60,7 +60,7 @@ async function findRepeat(
   }
 }
 
-async function describeRepeat(pages: Pages, [first, second]: Repeat): Promise<string> {
+async function describeRepeat(pages: SourcePages, [first, second]: Repeat): Promise<string> {
   let position = 0;
   let firstLine: number | undefined;
   for await (const entries of entriesOf(pages)) {
@@ -73,6 +73,6 @@ async function describeRepeat(pages: Pages, [first, second]: Repeat): Promise<st
   return 'it changed while it was read';
 }
 
-async function* entriesOf(pages: Pages): Pages<Entry> {
+async function* entriesOf(pages: SourcePages): Pages<Entry> {
   for await (const page of pages) yield page.filter((item) => item.kind === 'entry');
 }

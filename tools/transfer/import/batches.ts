@@ -24,8 +24,6 @@ export type Batch = {
 
 type BatchOptions = {
   readonly from: ImportProgress;
-  /** Each entry gets a check, and a commit has far fewer checks than mutations. */
-  readonly hasChecks: boolean;
   /** Otherwise the positions are never stored, and their checksums stay that of `from`. */
   readonly isWritten: boolean;
   /** The source can go on after a key. `pages` then begin after the anchor of `from`. */
@@ -35,9 +33,9 @@ type BatchOptions = {
 
 export async function* batchesOf(
   pages: Pages,
-  { from, hasChecks, isWritten, hasAnchors, nowMs }: BatchOptions,
+  { from, isWritten, hasAnchors, nowMs }: BatchOptions,
 ): AsyncGenerator<Batch> {
-  const slotsMax = (hasChecks ? limits.checksMax : limits.mutationsMax) - 1;
+  const slotsMax = limits.mutationsMax - 1;
   const skipped = { count: from.anchor?.units ?? 0, checksum: 0 };
   let start: Position = from;
   let units: Unit[] = [];
@@ -136,10 +134,9 @@ function add(checksum: number, bytes: Uint8Array): number {
   return bytes.length === 0 ? checksum : crc32(bytes, checksum);
 }
 
-function changed({ entries, messages }: ImportProgress): TransferError {
-  const again = messages === 0 ? '' : `, which also enqueues ${messages} messages a second time`;
+function changed({ entries }: ImportProgress): TransferError {
   return new TransferError(
     'SOURCE_CHANGED',
-    `it has changed since an unfinished import wrote ${entries} entries from it; start over with --restart and --if-exists skip or overwrite${again}`,
+    `it has changed since an unfinished import wrote ${entries} entries from it; start over with --restart and --if-exists skip or overwrite`,
   );
 }

@@ -1,19 +1,14 @@
 /** Finds the keys of a batch that the target already has. */
 import { limits } from '../../../api/index.ts';
-import type { Clock } from '../../../base/clock.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
-import type { Unit } from '../blobs.ts';
 import type { Database } from '../database.ts';
-import { asBuffer, type Entry } from '../item.ts';
+import { asBuffer } from '../item.ts';
 
 /** So many of the largest entries fit one response. */
 const safeKeysMax = 100;
 /** Appended to a key, it gives the next possible key. */
 const leastPart = encodeKey([new Uint8Array()]);
-
-/** An older result would leave other clients too long to create a key unnoticed. */
-const vacancyAgeMsMax = 100;
 
 type Keyed = { readonly key: Uint8Array };
 type Client = Database['kv'];
@@ -31,35 +26,6 @@ export async function findExisting<T extends Keyed>(
   );
   const repeated = findRepeated(entries);
   return new Set(entries.filter((entry, at) => exists[at] === true || repeated.has(entry)));
-}
-
-/** Resolves to true if a batch is known to have no existing key. Otherwise `findExisting` must decide. */
-export type Vacancy = () => Promise<boolean>;
-
-/** Returns a function for each batch in turn. It checks a sorted batch while the one before it is being committed. */
-export function lookAhead(
-  client: Client,
-  clock: Clock,
-): (units: readonly Unit[]) => Vacancy | undefined {
-  let greatest: Uint8Array | undefined;
-  return (units) => {
-    const before = greatest;
-    const isSorted = units.every(isPlainEntry) && isAscending(units);
-    greatest = isSorted ? units.at(-1)?.key : undefined;
-    // The check may not see the batch before, so their keys must not overlap.
-    if (!isSorted || before === undefined || !isBefore(before, units[0]?.key ?? before))
-      return undefined;
-    const askedAt = clock.monotonic();
-    const isEmpty = isRangeEmpty(client, units).catch(() => false);
-    return async () => {
-      const isRecent = clock.monotonic() - askedAt <= vacancyAgeMsMax;
-      return isRecent && (await isEmpty);
-    };
-  };
-}
-
-function isPlainEntry(unit: Unit): unit is Entry {
-  return unit.kind === 'entry' && unit.parts === undefined;
 }
 
 export function findRepeated<T extends Keyed>(entries: readonly T[]): ReadonlySet<T> {

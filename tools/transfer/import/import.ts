@@ -8,21 +8,19 @@ import type { Chunk } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
-import { describe, type Message, type Notes, type Source } from '../item.ts';
+import { describe, type Message, type Notes, type Pages, type Source } from '../item.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
-import { findExisting, findRepeated, hasNoKey, lookAhead, type Vacancy } from './existing.ts';
+import { findExisting, findRepeated, hasNoKey } from './existing.ts';
+import { identifyMessages, KnownMessages, recordMessages } from './known-messages.ts';
 import { Marker, noProgress, type ImportCounts, type ImportProgress } from './marker.ts';
+import { SourceDefinitions } from './source-definitions.ts';
 import { SourceStamps } from './source-stamps.ts';
-import { StampedKeys } from './stamped-keys.ts';
+import { StampedKeys, type StampChoice } from './stamped-keys.ts';
 import { isRefusedByIndex, mutationsOf, noteUnusedRules, refused, toEnqueue } from './writes.ts';
 import type { ExpiryRule, Keyed } from './writes.ts';
 
 /** How an import changes what it copies. */
-export type Rewrites = {
-  readonly expiries: readonly ExpiryRule[];
-  /** See `StampedKeys`. */
-  readonly mappedPrefixes: readonly Uint8Array[];
-};
+export type Rewrites = StampChoice & { readonly expiries: readonly ExpiryRule[] };
 
 export type ImportOptions = Partial<Rewrites> & {
   readonly prefix: Uint8Array;
@@ -43,6 +41,8 @@ type Plan = {
   readonly entries: readonly Keyed[];
   readonly messages: readonly Message[];
   readonly expired: number;
+  readonly known: number;
+  readonly unrecorded: readonly string[];
 };
 
 export async function importItems(
@@ -60,10 +60,11 @@ class Import {
   readonly #marker: Marker<ImportProgress>;
   readonly #keys: StampedKeys;
   readonly #stamps: SourceStamps;
+  readonly #definitions: SourceDefinitions;
+  readonly #known: KnownMessages;
   #progress = noProgress;
   /** The id of the upload to which the next chunk may belong. */
   #upload = 0;
-  #hasQueues = false;
   #wasEmpty: boolean | undefined;
   #indexes: readonly { readonly name: string; readonly key: Uint8Array }[] = [];
 
@@ -72,7 +73,9 @@ class Import {
     this.#database = database;
     this.#options = options;
     this.#stamps = new SourceStamps(options.notes);
-    this.#keys = new StampedKeys(options.mappedPrefixes ?? []);
+    this.#keys = new StampedKeys(options);
+    this.#definitions = new SourceDefinitions(database, options);
+    this.#known = new KnownMessages(database);
     const name = source.name + this.#keys.setting;
     this.#marker = new Marker(database.kv, { name, prefix: options.prefix }, noProgress);
   }
@@ -85,7 +88,10 @@ class Import {
     this.#indexes = indexes.map(({ name }) => ({ name, key: encodeKey([name]) }));
     if (isDryRun && indexes.length > 0)
       notes?.add('a dry run does not find values that an index refuses, such as duplicates');
-    if (marker.exists && !isDryRun) await marker.claim();
+    if (marker.exists && !isDryRun) {
+      await marker.claim();
+      await recordMessages(this.#database, marker.progress.unrecorded);
+    }
     const from = restarts ? noProgress : marker.progress;
     if (from.units > 0) onProgress('resuming', from);
     try {
@@ -93,43 +99,33 @@ class Import {
       if (!isDryRun) await this.#pass(from, { isWritten: true });
       // An older release may have written all entries before it was stopped.
       if (!isDryRun && marker.exists) await this.#stamps.pass(marker);
+      const onWrite = (): void => onProgress('importing', this.#progress);
+      await this.#definitions.create({ isDryRun, onWrite });
     } catch (error) {
       // There is nothing to resume. After any other error, the cluster may not respond.
       const isUntouched = error instanceof TransferError && marker.progress.units === 0;
       if (isUntouched && !isDryRun) await marker.remove();
       throw error;
     }
+    const { known } = this.#progress;
+    if (known > 0)
+      notes?.add(
+        `messages were skipped, because they are queued or were imported before: ${known}`,
+      );
     await report(this.#progress);
     if (!isDryRun) await marker.remove();
   }
 
   /** Reads the next batch while the one before waits for the cluster. */
   async #pass(from: ImportProgress, { isWritten }: { readonly isWritten: boolean }): Promise<void> {
-    const { ifExists, expiries = [], notes, clock } = this.#options;
-    const { read, readAfter } = this.#source;
-    const pages =
-      from.anchor && readAfter
-        ? readAfter(this.#keys.unmap(from.anchor.key))
-        : noteUnusedRules(read(), expiries, notes);
-    const options = {
-      from,
-      hasChecks: ifExists === 'skip' && isWritten,
-      isWritten,
-      hasAnchors: readAfter !== undefined,
-      nowMs: clock.wall(),
-    };
-    const checkEarly =
-      ifExists === 'fail' && isWritten ? lookAhead(this.#database.kv, clock) : undefined;
+    const hasAnchors = this.#source.readAfter !== undefined;
+    const options = { from, isWritten, hasAnchors, nowMs: this.#options.clock.wall() };
     this.#progress = from;
     let handling = Promise.resolve();
     try {
-      for await (const batch of batchesOf(
-        this.#stamps.watch(this.#keys.map(pages, notes)),
-        options,
-      )) {
-        const isVacant = checkEarly?.(batch.units);
+      for await (const batch of batchesOf(this.#read(from, isWritten), options)) {
         await handling;
-        handling = isWritten ? this.#write(batch, isVacant) : this.#check(batch);
+        handling = isWritten ? this.#write(batch) : this.#check(batch);
         // The next `await handling` reports a failure.
         handling.catch(() => undefined);
         // Lets the request leave before parsing blocks the thread.
@@ -140,9 +136,23 @@ class Import {
     }
   }
 
+  #read({ anchor }: ImportProgress, isWritten: boolean): Pages {
+    const { expiries = [], notes, onProgress } = this.#options;
+    const { read, readAfter, isRepeatable } = this.#source;
+    const [keys, definitions] = [this.#keys, this.#definitions];
+    const pages =
+      anchor && readAfter
+        ? definitions.take(readAfter(keys.unmap(anchor.key)))
+        : noteUnusedRules(definitions.take(read()), expiries, notes);
+    const onHeld = (entries: number): void => onProgress('checking', { ...noProgress, entries });
+    const mapped =
+      isWritten && !isRepeatable ? keys.mapOnce(pages, notes, onHeld) : keys.map(pages, notes);
+    return identifyMessages(this.#stamps.watch(mapped));
+  }
+
   async #check(batch: Batch): Promise<void> {
     const { ifExists, isDryRun, onProgress } = this.#options;
-    const plan = await this.#plan(batch);
+    const plan = isDryRun ? await this.#sift(this.#plan(batch)) : this.#plan(batch);
     if (ifExists === 'fail') requireNone(await this.#findBeforeWriting(plan.entries));
     const countsSkipped = ifExists === 'skip' && isDryRun;
     const skipped = countsSkipped ? (await this.#findBeforeWriting(plan.entries)).size : 0;
@@ -151,9 +161,9 @@ class Import {
   }
 
   /** Halves a refused batch: it may only have too many index entries, and otherwise that finds the entry to name. */
-  async #write(batch: Batch, isVacant?: Vacancy): Promise<void> {
+  async #write(batch: Batch): Promise<void> {
     try {
-      await this.#commit(batch, isVacant);
+      await this.#commit(batch);
     } catch (error) {
       const [first, second] = batch.units;
       if (!isRefusedByIndex(error) || first === undefined) throw error;
@@ -162,7 +172,7 @@ class Import {
     }
   }
 
-  async #commit(batch: Batch, isVacant?: Vacancy): Promise<void> {
+  async #commit(batch: Batch): Promise<void> {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
     await this.#stamps.pass(this.#marker);
@@ -173,27 +183,27 @@ class Import {
       ),
     );
     if (chunks[0]?.isLast === false) return;
-    const plan = await this.#plan(batch);
+    const plan = await this.#sift(this.#plan(batch));
     let { entries } = plan;
-    if (ifExists === 'fail' && (await isVacant?.()) !== true)
-      requireNone(await findExisting(this.#database.kv, entries));
-    if (ifExists === 'skip') {
-      const repeated = findRepeated(entries);
-      entries = entries.filter((entry) => !repeated.has(entry));
-    }
+    const leaveOut = (existing: ReadonlySet<Keyed>): void => {
+      if (ifExists === 'fail') requireNone(existing);
+      entries = entries.filter((entry) => !existing.has(entry));
+    };
+    if (ifExists !== 'overwrite') leaveOut(findRepeated(entries));
     for (;;) {
       const progress = this.#after(batch, plan, plan.entries.length - entries.length);
       const write = this.#toWrite(entries, plan.messages, uploads);
-      const failed = await this.#marker.commit(write, progress);
-      if (failed.length === 0) break;
-      entries = entries.filter((_, at) => !failed.includes(at));
+      const failed = new Set(await this.#marker.commit(write, progress));
+      if (failed.size === 0) break;
+      leaveOut(new Set(entries.filter((_, at) => failed.has(at))));
     }
+    await recordMessages(this.#database, plan.unrecorded);
     this.#progress = this.#marker.progress;
     const unused = [...uploads].filter(([chunk]) => !entries.includes(chunk));
     await Promise.all(unused.map(([, upload]) => this.#database.kv.blobs.abort(upload)));
   }
 
-  async #plan({ units }: Batch): Promise<Plan> {
+  #plan({ units }: Batch): Plan {
     const nowMs = this.#options.clock.wall();
     const entries: Keyed[] = [];
     const messages: Message[] = [];
@@ -212,12 +222,13 @@ class Import {
         `the index ${name} maintains the keys under its name; choose the other entries with --prefix, or drop the index`,
       );
     }
-    if (messages.length > 0 && !this.#hasQueues) {
-      // Fails on a node that is too old for queues, and would ignore the messages of a commit.
-      await this.#database.queues.stats();
-      this.#hasQueues = true;
-    }
-    return { entries, messages, expired };
+    return { entries, messages, expired, known: 0, unrecorded: [] };
+  }
+
+  /** Leaves out the messages that the database knows. */
+  async #sift(plan: Plan): Promise<Plan> {
+    const { messages, unrecorded } = await this.#known.sift(plan.messages);
+    return { ...plan, messages, unrecorded, known: plan.messages.length - messages.length };
   }
 
   #after({ end }: Batch, plan: Plan, skipped: number): ImportProgress {
@@ -230,6 +241,8 @@ class Import {
       messages: before.messages + plan.messages.length,
       skipped: before.skipped + skipped,
       expired: before.expired + plan.expired,
+      known: before.known + plan.known,
+      unrecorded: plan.unrecorded,
     };
   }
 
@@ -254,7 +267,8 @@ class Import {
     messages: readonly Message[],
     uploads: ReadonlyMap<Keyed, number>,
   ): AtomicWrite {
-    const checked = this.#options.ifExists === 'skip' ? entries : [];
+    // Only a check in the commit notices a key that another client has just created.
+    const checked = this.#options.ifExists === 'overwrite' ? [] : entries;
     const mutations: Mutation[] = [];
     const { expiries: rules = [], clock } = this.#options;
     const context = { upload: 0, rules, nowMs: clock.wall() };

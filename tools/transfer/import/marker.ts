@@ -3,13 +3,14 @@
  * after any crash, a commit can be resent, and a later run makes an earlier run's commits fail.
  */
 import { createHash } from 'node:crypto';
+import { limits } from '../../../api/index.ts';
 import { toObject } from '../../../base/realms.ts';
 import { deserialize, serialize } from '../../../api/values/index.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
 import type { AtomicWrite, KvorumClient } from '../../../client/core/index.ts';
 import { encodeKey, importMarkerPart, logIndexOfVersionstamp } from '../../../api/model/index.ts';
 import { TransferError } from '../errors.ts';
-import { asBuffer, isUnder } from '../item.ts';
+import { asBuffer, isUnder, rangeOf } from '../item.ts';
 
 const markerPrefix = encodeKey([importMarkerPart]);
 /** Each has the client's whole timeout. */
@@ -31,7 +32,13 @@ export type Position = {
   /** The key after which the source can go on, and the number of units up to that key. */
   readonly anchor?: { readonly key: Uint8Array; readonly units: number } | undefined;
 };
-export type ImportProgress = ImportCounts & Position;
+export type ImportProgress = ImportCounts &
+  Position & {
+    /** Messages that were left out because the database knows them. */
+    readonly known: number;
+    /** The ids of the last commit's messages. No commit can store their records, so a later run does that if need be. */
+    readonly unrecorded: readonly string[];
+  };
 
 export const noProgress: ImportProgress = {
   units: 0,
@@ -40,6 +47,8 @@ export const noProgress: ImportProgress = {
   messages: 0,
   skipped: 0,
   expired: 0,
+  known: 0,
+  unrecorded: [],
 };
 
 type Client = Pick<KvorumClient, 'read' | 'atomic'>;
@@ -104,9 +113,19 @@ export class Marker<Stored extends { readonly units: number }> {
 
   /** Commits `write` together with `progress`. Returns the positions of the checks that failed. */
   async commit(write: AtomicWrite, progress: Stored): Promise<readonly number[]> {
-    const failedChecks = await this.#send(write, progress);
-    if (failedChecks === undefined) throw superseded();
-    return failedChecks;
+    const { length } = write.checks;
+    const [start, end] = rangeOf(this.#key);
+    // A commit may check as many keys as it writes only if it also checks a range. No key is ever in this range.
+    const range = { start, end, reverse: false, lastKey: undefined, entries: [] };
+    const empty = { key: new Uint8Array(), versionstamp: undefined, range };
+    const checks = length < limits.checksMax ? write.checks : [...write.checks, empty];
+    for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+      const failed = await this.#send({ ...write, checks }, progress);
+      if (failed === undefined) throw superseded();
+      // A move of the database can fail the check of a range that has not changed (A-5).
+      if (failed[0] !== length) return failed.filter((at) => at < length);
+    }
+    throw new TransferError('TARGET_CHANGED', 'the database is being moved, or was changed');
   }
 
   async remove(): Promise<void> {

@@ -1,6 +1,6 @@
 /** Reads JSON that has its keys: an array of entries, or the output of `kvorum kv list --output json`. */
 import { parseJson } from '../../../api/tagged-json/index.ts';
-import type { Item, Notes, Pages } from '../item.ts';
+import type { Definition, Item, Notes, SourcePages } from '../item.ts';
 import { Dialect } from '../ndjson/dialect.ts';
 import { toItem } from '../ndjson/reader.ts';
 import { located, splitJson, type JsonRecord } from './splitter.ts';
@@ -11,10 +11,10 @@ const dumpedCounter = /"value"\s*:\s*\{\s*"value"\s*:\s*"\d+"\s*\}\s*\}$/;
 export async function* readEntries(
   chunks: AsyncIterable<string>,
   { isListing, notes }: { readonly isListing: boolean; readonly notes: Notes },
-): Pages {
+): SourcePages {
   const dialect = new Dialect(notes);
   let counterLine: number | undefined;
-  const read = ({ text, line, isWrapper }: JsonRecord): readonly Item[] => {
+  const read = ({ text, line, isWrapper }: JsonRecord): readonly (Item | Definition)[] => {
     if (isWrapper) return checkListing(text, notes);
     if (dumpedCounter.test(text)) counterLine ??= line;
     return [toItem(text, line, dialect)];

@@ -10,13 +10,23 @@ import {
 } from '../../../api/tagged-json/index.ts';
 import { deserialize } from '../../../api/values/index.ts';
 import { requireNoDanglingBlob } from '../blobs.ts';
+import { definitionFromJson } from '../definitions.ts';
 import { invalidSource } from '../errors.ts';
-import { shorten, type Entry, type Item, type Message, type Notes, type Pages } from '../item.ts';
+import {
+  shorten,
+  type Definition,
+  type Entry,
+  type Item,
+  type Message,
+  type Notes,
+  type SourcePages,
+} from '../item.ts';
 import { Dialect } from './dialect.ts';
 import { readLines } from './lines.ts';
 import { fromBase64, isFields, keyFromTyped, listOf, readTime, wrong } from './typed-reader.ts';
 import type { Fields } from './typed-reader.ts';
 import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
+import { definitionPrefix } from './writer.ts';
 
 /** A smaller number is most likely a time in seconds, or a duration. */
 const unixMsMin = 1e11;
@@ -27,10 +37,10 @@ export async function* readNdjson(
   head: Buffer,
   bytes: AsyncIterable<Uint8Array>,
   notes: Notes,
-): Pages {
+): SourcePages {
   const dialect = new Dialect(notes);
   for await (const { firstNumber, lines } of readLines(head, bytes)) {
-    const page: Item[] = [];
+    const page: (Item | Definition)[] = [];
     for (const [at, line] of lines.entries()) {
       // Also drops a byte order mark: files that were joined with `cat` have one each.
       const text = line.trim();
@@ -40,7 +50,7 @@ export async function* readNdjson(
   }
 }
 
-function readLine(text: string, line: number, dialect: Dialect): Item {
+function readLine(text: string, line: number, dialect: Dialect): Item | Definition {
   try {
     return toItem(text, line, dialect);
   } catch (error) {
@@ -55,7 +65,7 @@ function readLine(text: string, line: number, dialect: Dialect): Item {
 }
 
 /** Throws `JsonError` or `RangeError`. */
-export function toItem(text: string, line: number, dialect: Dialect): Item {
+export function toItem(text: string, line: number, dialect: Dialect): Item | Definition {
   const json = parse(text);
   if (!isFields(json) || !Array.isArray(json['key'])) {
     const advice = isFields(json)
@@ -76,6 +86,9 @@ export function toItem(text: string, line: number, dialect: Dialect): Item {
   }
   const [first] = listOf(json['key']);
   const isTyped = isFields(first) && 'type' in first;
+  const definition = json['definition'] ?? undefined;
+  if (isTyped && first['value'] === definitionPrefix && definition !== undefined)
+    return definitionFromJson(definition);
   const { key, value } = isTyped
     ? { key: readKey(json), value: readValue(json, line, dialect) }
     : readTagged(text);

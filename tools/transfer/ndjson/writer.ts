@@ -6,21 +6,34 @@
  *     rawValue     the V8 bytes, if `value` is not exact
  *     message      { topic, dueAt, backoffSchedule, keysIfUndelivered, orderingKey }; the line is a message, and its
  *                  key only a name
+ *     definition   an index or a schedule (see definitions.ts); the line's key begins with `definitionPrefix`
  */
 import { invariant } from '../../../base/invariant.ts';
 import { decodeKey, type Value } from '../../../api/model/index.ts';
 import { formatNumber } from '../../../api/tagged-json/index.ts';
+import { serialize } from '../../../api/values/index.ts';
 import { readHeader } from '../blobs.ts';
-import { asBuffer, type Entry, type Message, type Notes, type Pages } from '../item.ts';
+import { definitionToJson, toBase64 } from '../definitions.ts';
+import {
+  asBuffer,
+  isDefinition,
+  type Definition,
+  type Entry,
+  type Message,
+  type Notes,
+  type SourcePages,
+} from '../item.ts';
 import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
 
 const messagePrefix = 'kvorum.queue';
+export const definitionPrefix = 'kvorum.definition';
 const noVersionstamp = new Uint8Array(10);
 
-export async function* writeNdjson(pages: Pages, notes: Notes): AsyncGenerator<Uint8Array> {
+export async function* writeNdjson(pages: SourcePages, notes: Notes): AsyncGenerator<Uint8Array> {
   let messages = 0;
   for await (const page of pages) {
     const lines = page.map((item) => {
+      if (isDefinition(item)) return `{${definitionFields(item, notes)}}\n`;
       const fields =
         item.kind === 'entry' ? entryFields(item, notes) : messageFields(item, messages++, notes);
       return `{${fields}}\n`;
@@ -57,6 +70,15 @@ function messageFields(message: Message, number: number, notes: Notes): string {
   return `"key":${keyToTyped([messagePrefix, topic, number])},${value},"message":${JSON.stringify(fields)}`;
 }
 
+function definitionFields(definition: Definition, notes: Notes): string {
+  notes.add(
+    `kv-utils and kv-toolbox will read the indexes and schedules as entries under "${definitionPrefix}"`,
+  );
+  const key = keyToTyped([definitionPrefix, definition.kind, definition.name]);
+  const value = valueFields({ encoding: 'v8', bytes: serialize(null) }, undefined, notes);
+  return `"key":${key},${value},"definition":${definitionToJson(definition)}`;
+}
+
 function valueFields(value: Value, versionstamp: Uint8Array | undefined, notes: Notes): string {
   const { json, isExact } = valueToTyped(value);
   const text = `"value":${json},"versionstamp":"${asBuffer(versionstamp ?? noVersionstamp).toString('hex')}"`;
@@ -74,8 +96,4 @@ function valueFields(value: Value, versionstamp: Uint8Array | undefined, notes: 
 function toTime(ms: number): string | number {
   const date = new Date(ms);
   return Number.isNaN(date.getTime()) ? ms : date.toISOString();
-}
-
-function toBase64(bytes: Uint8Array): string {
-  return asBuffer(bytes).toString('base64url');
 }

@@ -4,12 +4,13 @@ import { setImmediate } from 'node:timers/promises';
 import { isCount } from '../../../base/brand.ts';
 import { viewAt } from '../../../base/bytes.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
+import { definitionFromJson } from '../definitions.ts';
 import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
-import type { Entry, Item, Message, Notes, Pages, Position } from '../item.ts';
+import type { Definition, Entry, Item, Message, Notes, SourcePages, Position } from '../item.ts';
 import { attached, SqliteFile } from './file.ts';
 import { checkReplica } from './replica.ts';
-import { namedQueues, orderedQueues, schemaVersion } from './schema.ts';
+import { definitions, namedQueues, orderedQueues, schemaVersion } from './schema.ts';
 import { versionstampBytes } from '../../../api/model/index.ts';
 
 /** At most 17 MB. */
@@ -65,7 +66,7 @@ export class SqliteReader {
   }
 
   /** May be called again, and then yields the same. */
-  async *read(prefix: Uint8Array): Pages {
+  async *read(prefix: Uint8Array): SourcePages {
     this.#readCount = 0;
     try {
       for (const page of this.#pages(prefix)) {
@@ -104,7 +105,11 @@ export class SqliteReader {
     this.#database.close();
   }
 
-  *#pages(prefix: Uint8Array): Generator<readonly Item[]> {
+  *#pages(prefix: Uint8Array): Generator<readonly (Item | Definition)[]> {
+    if (this.#tables.has(definitions)) {
+      const query = `select cast(json as blob) from ${definitions} order by rowid`;
+      for (const row of this.#database.rows(query)) yield [toDefinition(row)];
+    }
     yield* this.#entries(prefix);
     let page: Message[] = [];
     let bytes = 0;
@@ -212,6 +217,14 @@ function toEntries(
 
 function asRow(row: unknown): Row {
   return Array.isArray(row) ? row : [];
+}
+
+function toDefinition([json]: Row): Definition {
+  try {
+    return definitionFromJson(JSON.parse(String(json)));
+  } catch (error) {
+    throw invalidSource(`a row of ${definitions} is malformed: ${briefReasonOf(error)}`);
+  }
 }
 
 function toMessage([topic, dueMs, payload, schedule, keys, ordering]: Row): Message {

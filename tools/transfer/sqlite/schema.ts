@@ -10,6 +10,9 @@ export const namedQueues = 'kvorum_queue';
 /** Deno ignores this table too: it would deliver these messages out of order. */
 export const orderedQueues = 'kvorum_ordered_queue';
 
+/** Deno ignores this table as well. A row has an index or a schedule, as in definitions.ts. */
+export const definitions = 'kvorum_definitions';
+
 /** Both lists are JSON text; a key is an array of its bytes. */
 const message = `id text not null, data blob not null, backoff_schedule text not null,
   keys_if_undelivered blob not null`;
@@ -26,5 +29,6 @@ export const schema = `
   create table ${attached}.queue_running (deadline integer not null, ${message}, primary key (deadline, id));
   create table ${attached}.${namedQueues} (ts integer not null, ${message}, topic text not null);
   create table ${attached}.${orderedQueues} (ts integer not null, ${message}, topic text not null, ordering_key blob not null);
+  create table ${attached}.${definitions} (json text not null);
   insert into migration_state values (0, ${schemaVersion});
 `;

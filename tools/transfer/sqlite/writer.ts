@@ -1,10 +1,18 @@
 /** Writes a SQLite file that Deno and denokv open. */
-import { asBuffer, encodings, type Message, type Notes, type Pages } from '../item.ts';
+import { definitionToJson } from '../definitions.ts';
+import {
+  asBuffer,
+  encodings,
+  isDefinition,
+  type Message,
+  type Notes,
+  type SourcePages,
+} from '../item.ts';
 import { attached, SqliteFile } from './file.ts';
-import { namedQueues, orderedQueues, schema } from './schema.ts';
+import { definitions, namedQueues, orderedQueues, schema } from './schema.ts';
 
 /** `path` must be empty or absent, and is garbage after a failure. The caller syncs it. */
-export async function writeSqlite(path: string, pages: Pages, notes: Notes): Promise<void> {
+export async function writeSqlite(path: string, pages: SourcePages, notes: Notes): Promise<void> {
   const database = new SqliteFile(path);
   try {
     database.exec(`pragma ${attached}.journal_mode = off; pragma ${attached}.synchronous = off`);
@@ -16,6 +24,7 @@ export async function writeSqlite(path: string, pages: Pages, notes: Notes): Pro
     const addOrdered = database.prepare(
       `insert into ${orderedQueues} values (?, ?, ?, ?, ?, ?, ?)`,
     );
+    const addDefinition = database.prepare(`insert into ${definitions} values (?)`);
     let lastVersion = 0n;
     let messages = 0;
     for await (const page of pages) {
@@ -26,6 +35,13 @@ export async function writeSqlite(path: string, pages: Pages, notes: Notes): Pro
           if (version > lastVersion) lastVersion = version;
           const encoding = encodings.indexOf(value.encoding);
           addEntry.run([asBuffer(key), asBuffer(value.bytes), encoding, version, expireAtMs]);
+        } else if (isDefinition(item)) {
+          addDefinition.run([definitionToJson(item)]);
+          const advice =
+            item.kind === 'index' ? '; kvorum export --indexes writes keys for Deno' : '';
+          notes.add(
+            `the ${item.kind === 'index' ? 'indexes' : 'schedules'} are in the table ${definitions}, which Deno ignores and kvorum import reads${advice}`,
+          );
         } else if (item.orderingKey !== undefined) {
           addOrdered.run([...toRow(item, messages++), item.topic, Buffer.from(item.orderingKey)]);
           notes.add(

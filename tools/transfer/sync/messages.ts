@@ -23,6 +23,8 @@ export class HeldMessages {
   /** The sum of the hashes of the database's messages, as the pass changes them. */
   digest = 0n;
   readonly #unmatched = new Map<bigint, Unmatched>();
+  /** The ids of the messages from schedules. The digest omits them, or each tick would look like another client's write. */
+  readonly #ticks = new Set<string>();
   readonly #nowMs: number;
 
   private constructor(nowMs: number) {
@@ -39,7 +41,8 @@ export class HeldMessages {
             'INVALID_TARGET',
             `the database has over ${messagesMax} messages`,
           );
-        for (const { id, payload, orderingKey, dueMs, retries } of page) {
+        for (const { id, payload, orderingKey, dueMs, retries, tickMs } of page) {
+          if (tickMs !== undefined) held.#ticks.add(hexOf(id));
           const keysIfUndelivered = retries?.keysIfUndelivered ?? [];
           held.#add({ topic, payload, orderingKey, keysIfUndelivered, dueMs }, hexOf(id));
         }
@@ -59,11 +62,11 @@ export class HeldMessages {
     return false;
   }
 
-  /** Yields the messages that the source lacks. With `isMoved`, the source has the message with another due time. */
+  /** Yields the messages that the source lacks. With `isMoved`, the source has the message with another due time. `hash` is its share of the digest. */
   *findExtra(): Generator<{ topic: string; id: string; hash: bigint; isMoved: boolean }> {
     for (const [hash, { topic, idsByDue, movedCount }] of this.#unmatched)
       for (const [at, id] of [...idsByDue.values()].flat().entries())
-        yield { topic, id, hash, isMoved: at < movedCount };
+        yield { topic, id, hash: this.#ticks.has(id) ? 0n : hash, isMoved: at < movedCount };
   }
 
   #add(message: Content & Pick<Message, 'dueMs'>, id: string): void {
@@ -77,7 +80,7 @@ export class HeldMessages {
     ids.push(id);
     unmatched.idsByDue.set(due, ids);
     this.#unmatched.set(hash, unmatched);
-    this.digest += hash;
+    if (!this.#ticks.has(id)) this.digest += hash;
   }
 
   /** All past times are alike. An ordered message keeps its time, because enqueuing it anew would change the order. */

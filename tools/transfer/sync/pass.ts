@@ -3,6 +3,8 @@ import { compareBytes } from '../../../base/byte-arrays.ts';
 import { joinBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import { recordMessages } from '../import/known-messages.ts';
+import { SourceDefinitions } from '../import/source-definitions.ts';
 import { SourceStamps } from '../import/source-stamps.ts';
 import { validate } from '../import/validate.ts';
 import { findRule, mutationsOf, type Keyed } from '../import/writes.ts';
@@ -67,6 +69,8 @@ class Pass {
   #changes: Changes | undefined;
   /** Undefined if the pass leaves the queues alone. */
   #messages: HeldMessages | undefined;
+  /** The ids of the messages that the pass enqueues, which a plain import must then skip. */
+  readonly #enqueued: string[] = [];
   #blob: BlobCopy | undefined;
   /** The expiries that the database has may come from other rules, or from other clients. */
   #redoesExpiries = false;
@@ -93,7 +97,9 @@ class Pass {
         this.#changes = new Changes({ ledger, stamps, surveyedIndex: surveyed.index, onWrite });
       }
     }
-    const pages = stamps.watch(this.#selection.read(source, surveyed.cuts));
+    const ifExists = mode === 'verify' ? 'skip' : 'overwrite';
+    const definitions = new SourceDefinitions(database, { ifExists, notes });
+    const pages = stamps.watch(this.#selection.read(source, surveyed.cuts, definitions));
     const held = listEntries(database, prefix);
     try {
       await this.#compare(joinBlobs(pair(pages, held, (extra) => this.#onExtra(extra))));
@@ -106,6 +112,7 @@ class Pass {
     }
     await this.#removeMessages();
     if (mode === 'write') await this.#finish(surveyed.index);
+    if (mode !== 'verify') await definitions.create({ isDryRun: mode === 'dryRun', onWrite });
     return this.#found;
   }
 
@@ -139,6 +146,7 @@ class Pass {
 
   /** The tally misses an entry with an expiry that another client has written before the pass's last commit. */
   async #finish(surveyedIndex: number): Promise<void> {
+    await recordMessages(this.#database, this.#enqueued);
     const ledger = this.#ledger;
     const entries =
       ledger.commits.size > 0 ? listEntries(this.#database, this.#options.prefix) : [];
@@ -232,6 +240,7 @@ class Pass {
     this.#found.messages += 1;
     if (this.#messages?.match(message) !== false) return;
     this.#found.missingMessages += 1;
+    if (message.importId !== undefined) this.#enqueued.push(message.importId);
     await this.#changes?.add({ mutations: [], held: [], message });
   }
 

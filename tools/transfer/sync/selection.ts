@@ -2,6 +2,8 @@
 import { encodeKey } from '../../../api/model/index.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import { identifyMessages } from '../import/known-messages.ts';
+import type { SourceDefinitions } from '../import/source-definitions.ts';
 import { StampedKeys } from '../import/stamped-keys.ts';
 import { noteUnusedRules } from '../import/writes.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
@@ -30,17 +32,26 @@ export class Selection {
   }
 
   /** `cuts` has keys of the database. */
-  async *read(source: Source, cuts: readonly Cut[]): Pages {
-    const { mappedPrefixes, expiries, notes, clock, onProgress } = this.#options;
-    const keys = new StampedKeys(mappedPrefixes);
+  async *read(source: Source, cuts: readonly Cut[], definitions: SourceDefinitions): Pages {
+    const { mappedPrefixes, expiries, mode, notes, clock, onProgress } = this.#options;
+    const keepsVersionstamps = this.#options.keepsVersionstamps || mode === 'verify';
+    const keys = new StampedKeys({ mappedPrefixes, keepsVersionstamps });
     const given = source.readSorted?.(
       cuts.map(({ lastKey, count }) => ({ lastKey: keys.unmap(lastKey), count })),
     );
-    const pages = noteUnusedRules(keys.map(given ?? source.read(), notes), expiries, notes);
     const onRead = (entries: number): void => onProgress('sorting', { entries, messages: 0 });
     // A mapped key may move past other strings, such as "007".
     const isSorted = given !== undefined && mappedPrefixes.length === 0;
-    for await (const page of isSorted ? pages : sort(pages, clock.wall(), onRead)) {
+    const items = noteUnusedRules(definitions.take(given ?? source.read()), expiries, notes);
+    // A refusal must come before the first write. Sorting reads all of the source first.
+    if (isSorted && source.isRepeatable && !keepsVersionstamps)
+      for await (const _ of keys.map(definitions.take(source.read()), notes));
+    const mapped =
+      isSorted && !source.isRepeatable
+        ? keys.mapOnce(items, notes, onRead)
+        : keys.map(items, notes);
+    const sorted = isSorted ? mapped : sort(mapped, clock.wall(), onRead);
+    for await (const page of identifyMessages(sorted)) {
       const nowMs = clock.wall();
       this.isSourceEmpty &&= page.length === 0;
       yield page.filter((item) => this.#isSelected(item, nowMs));

@@ -29,7 +29,8 @@ export async function* sort(pages: Pages, nowMs: number, onRead: (count: number)
       );
     });
     reader = new SqliteReader(scratch.path, new Set());
-    yield* reader.read(new Uint8Array());
+    for await (const page of reader.read(new Uint8Array()))
+      yield page.filter((item) => item.kind === 'entry' || item.kind === 'message');
   } finally {
     reader?.close();
     scratch.remove();

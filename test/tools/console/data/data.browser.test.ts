@@ -134,6 +134,21 @@ test('exports a prefix, deletes it after seeing the count, and imports it again'
   expect(await store.get(['logs', 2, 29])).toEqual(v8(1));
 });
 
+test('asks what to do with keys from Deno Deploy', async () => {
+  const { store, page, button, dialog } = await open('/data', async () => {});
+  await button('Import').click();
+  const buffer = Buffer.from('{"key":["chat","01000000a1b2c3d40000"],"value":1}\n');
+  await dialog
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name: 'chat.ndjson', mimeType: 'text/plain', buffer });
+  await button('Import').click();
+  await dialog.getByLabel('Change the keys').check();
+  await expectAccessible(page);
+  await button('Import').click();
+  await dialog.getByText('Imported 1 entry').waitFor();
+  expect(await store.get(['chat', '00010000a1b2c3d40000'])).toEqual(v8(1));
+});
+
 test('imports a spreadsheet with the fields that its errors name, and exports it as CSV', async () => {
   const { store, page, button, dialog } = await open('/data', async () => {});
   await button('Import').click();

@@ -1,5 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
+import { encodeKey } from '../../../../api/model/index.ts';
+import { IndexCalls } from '../../../../client/core/index.ts';
 import { transfersMax } from '../../../../tools/console/server/data/transfer-routes.ts';
 import type { IfExists, TransferStatus } from '../../../../tools/console/server/data/types.ts';
 import { callError, openData, range, v8 } from './data-console.ts';
@@ -14,14 +16,14 @@ async function runImport(
   file: Buffer,
   ifExists: IfExists = 'fail',
   given?: string,
-  resumes = false,
+  choices: object = {},
 ) {
   const path = given ?? (await begin(data));
   for (let offset = 0; offset < file.length; offset += 50_000) {
     const base64 = file.toString('base64', offset, offset + 50_000);
     await data.send('POST', `${path}/upload`, { offset, base64 });
   }
-  await data.send('POST', `${path}/import`, { ifExists, resumes });
+  await data.send('POST', `${path}/import`, { ifExists, ...choices });
   return await vi.waitUntil(
     async () => {
       const status = await data.get<TransferStatus>(path);
@@ -132,7 +134,7 @@ test('a stopped import says that it wrote some, and another upload of the file c
   });
   const { problem } = await runImport(data, lines(2500), 'fail', path);
   expect(problem).toContain('it was stopped; some entries may have been imported');
-  expect(await runImport(data, lines(2500), 'fail', undefined, true)).toMatchObject({
+  expect(await runImport(data, lines(2500), 'fail', undefined, { resumes: true })).toMatchObject({
     state: 'done',
     entries: 2500,
     notes: ['the first 999 entries are from an unfinished import, and were not written again'],
@@ -151,6 +153,29 @@ test('an import starts over unless it is told to resume, because the earlier ent
   await data.send('DELETE', '/folder', { prefix: 'k' });
   await runImport(data, lines(2500));
   expect(await data.get('/count')).toMatchObject({ count: 2500 });
+});
+
+test.each([
+  ['map', '0001'],
+  ['keep', '0100'],
+])('keys from Deno Deploy wait for a choice, such as %s', async (versionstamps, start) => {
+  const data = await openData();
+  const file = Buffer.from('{"key":["chat","01000000a1b2c3d40000"],"value":1}\n');
+  expect(await runImport(data, file)).toMatchObject({
+    asksForVersionstamps: true,
+    problem: expect.stringMatching(/such keys; nothing was imported$/) as string,
+  });
+  await runImport(data, file, 'fail', undefined, { versionstamps });
+  expect(await data.store.get(['chat', `${start}0000a1b2c3d40000`])).toEqual(v8(1));
+});
+
+test('a download has the indexes, and its upload creates them', async () => {
+  const [source, target] = [await openData(), await openData()];
+  const index = { name: 'by_value', prefix: encodeKey(['k']), fields: ['.'] };
+  await new IndexCalls(source.store.kv).create(index);
+  const response = await source.fetch(`${await begin(source)}/export`, { format: 'sqlite' });
+  const { notes } = await runImport(target, Buffer.from(await response.arrayBuffer()));
+  expect(notes).toEqual(['created the index by_value']);
 });
 
 test('uploads are checked and bounded', async () => {

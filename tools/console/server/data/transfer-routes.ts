@@ -30,6 +30,7 @@ const textOption = v.optional(v.pipe(v.string(), v.maxLength(optionCharactersMax
 const importBody = v.object({
   ifExists: v.picklist(['fail', 'skip', 'overwrite']),
   resumes: v.optional(v.boolean(), false),
+  versionstamps: v.optional(v.picklist(['map', 'keep'])),
   key: textOption,
   type: textOption,
   encoding: textOption,
@@ -64,10 +65,11 @@ export function transferRoutes(backend: Backend): Hono {
       return c.json({});
     })
     .post('/:id/import', async (c) => {
-      const { ifExists, resumes, ...text } = await readBody(c, importBody);
+      const { ifExists, resumes, versionstamps, ...text } = await readBody(c, importBody);
       transferOf(c).startImport(databaseOf(c), {
         text,
         ifExists,
+        versionstamps,
         restarts: !resumes,
         clock: backend.clock,
       });

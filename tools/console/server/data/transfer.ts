@@ -5,17 +5,26 @@ import { tmpdir } from 'node:os';
 import type { Clock } from '../../../../base/clock.ts';
 import {
   encodeItems,
+  findStampedPrefixes,
   importItems,
   isBlobPart,
   messagesLeftOut,
   openFile,
   readIntact,
+  schedulesLeftOut,
   Scratch,
   TransferError,
+  UnmappedKeysError,
 } from '../../../transfer/index.ts';
-import type { Database, Format, ImportCounts, Item, TextOptions } from '../../../transfer/index.ts';
+import type {
+  Database,
+  Format,
+  ImportCounts,
+  SourcePages,
+  TextOptions,
+} from '../../../transfer/index.ts';
 import { ApiError, describeFailure, invalidRequest } from '../errors.ts';
-import type { IfExists, TransferStatus } from './types.ts';
+import type { IfExists, TransferStatus, Versionstamps } from './types.ts';
 
 /** The upload is kept in the temporary directory, so that all of it is checked before any of it is written. */
 const uploadBytesMax = 2 * 1024 ** 3;
@@ -25,6 +34,7 @@ const noCounts: ImportCounts = { entries: 0, messages: 0, skipped: 0, expired: 0
 type ImportChoices = {
   readonly text: TextOptions;
   readonly ifExists: IfExists;
+  readonly versionstamps: Versionstamps | undefined;
   readonly restarts: boolean;
   readonly clock: Clock;
 };
@@ -109,7 +119,11 @@ export class Transfer {
           this.#progress.state === 'checking'
             ? 'nothing was imported'
             : 'some entries may have been imported, and an import of the same file can resume after them';
-        this.#end({ state: 'failed', problem: `${explain(error)}; ${outcome}` });
+        this.#end({
+          state: 'failed',
+          problem: `${explain(error)}; ${outcome}`,
+          ...(error instanceof UnmappedKeysError && { asksForVersionstamps: true }),
+        });
       },
     );
   }
@@ -117,7 +131,7 @@ export class Transfer {
   async #import(
     path: string,
     database: Database,
-    { text, ...options }: ImportChoices,
+    { text, versionstamps, ...options }: ImportChoices,
   ): Promise<void> {
     const prefix = new Uint8Array();
     const source = await openFile(path, { ...text, prefix, notes: this.#notes });
@@ -128,6 +142,9 @@ export class Transfer {
         ...options,
         prefix,
         isDryRun: false,
+        mappedPrefixes: versionstamps === 'map' ? await findStampedPrefixes(source.read()) : [],
+        keepsVersionstamps: versionstamps === 'keep',
+        notes: this.#notes,
         onProgress: (phase, counts) => {
           this.#requireNotStopped();
           if (phase === 'resuming') {
@@ -151,16 +168,13 @@ export class Transfer {
     this.#progress = { ...this.#progress, state, entries, messages, skipped, expired, ...total };
   }
 
-  async *#counted(
-    pages: AsyncIterable<readonly Item[]>,
-    format: Format,
-  ): AsyncGenerator<readonly Item[]> {
+  async *#counted(pages: SourcePages, format: Format): SourcePages {
     for await (const page of pages) {
       this.#requireNotStopped();
       let { entries, messages } = this.#progress;
       for (const item of page) {
         if (item.kind === 'message') messages += format === 'csv' ? 0 : 1;
-        else if (!isBlobPart(item.key)) entries += 1;
+        else if (item.kind === 'entry' && !isBlobPart(item.key)) entries += 1;
       }
       this.#progress = { ...this.#progress, entries, messages };
       yield page;
@@ -194,8 +208,8 @@ function explain(error: unknown): string {
 
 /** tools/transfer/ words its notes and errors for the command line. The dialog's fields are named after the flags. */
 function withoutFlags(text: string): string {
-  if (text === messagesLeftOut)
-    return 'queued messages were left out, because they have no key under a prefix';
+  if (text === messagesLeftOut || text === schedulesLeftOut)
+    return text.replace('for --prefix to match', 'under a prefix');
   return text.replaceAll(
     /(?<!\S)--(key|type|encoding|separator|decimal)\b/g,
     (_, name: string) => `“${name.charAt(0).toUpperCase()}${name.slice(1)}”`,

@@ -131,6 +131,9 @@ export type Saved = { readonly key: string; readonly versionstamp: string };
 
 export type IfExists = 'fail' | 'skip' | 'overwrite';
 
+/** What an import does with keys that hold versionstamps of Deno Deploy. */
+export type Versionstamps = 'map' | 'keep';
+
 export type TransferStatus = {
   readonly state: 'waiting' | 'exporting' | 'checking' | 'importing' | 'done' | 'failed';
   readonly entries: number;
@@ -144,4 +147,6 @@ export type TransferStatus = {
   readonly notes: readonly string[];
   /** Why it failed, and what became of the data. */
   readonly problem?: string;
+  /** The import has failed for lack of a choice of `Versionstamps`. */
+  readonly asksForVersionstamps?: boolean;
 };

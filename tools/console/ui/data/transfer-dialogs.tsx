@@ -3,7 +3,7 @@ import { skipToken, useMutation, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { ReactNode } from 'react';
-import type { IfExists, Part, TransferStatus } from '../../server/data/types.ts';
+import type { IfExists, Part, TransferStatus, Versionstamps } from '../../server/data/types.ts';
 import { api, downloadUrl, withQuery } from '../api/index.ts';
 import {
   Button,
@@ -34,6 +34,13 @@ const choices = {
   fail: ['Import nothing', 'The first such key is reported.'],
   skip: ['Skip it', 'The stored entry stays.'],
   overwrite: ['Overwrite it', 'The entry in the file replaces the stored one.'],
+} as const;
+const stampChoices = {
+  map: [
+    'Change the keys',
+    'A leading 0100 becomes 0001, so new keys sort last. Values stay as they are.',
+  ],
+  keep: ['Leave the keys as they are', 'New keys from commitVersionstamp() sort before them.'],
 } as const;
 
 export function ExportDialog(props: {
@@ -69,7 +76,10 @@ export function ExportDialog(props: {
     >
       <p>
         Downloads the entries <Scope db={db} parts={parts} />
-        {parts.length === 0 && format !== 'csv' && ', and its queued messages'}.
+        {parts.length === 0 &&
+          format !== 'csv' &&
+          ', with the indexes, schedules and queued messages'}
+        .
       </p>
       <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
@@ -83,6 +93,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
   const [ifExists, setIfExists] = useState<IfExists>('fail');
   const [text, setText] = useState<TextFields>({});
   const [resumes, setResumes] = useState(false);
+  const [versionstamps, setVersionstamps] = useState<Versionstamps>();
   const [sentBytes, setSentBytes] = useState(0);
   const transfer = useRef<Promise<string>>(undefined);
   const start = useMutation({
@@ -95,7 +106,12 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         const base64 = await toBase64(chosen.slice(offset, offset + chunkBytes));
         await api.post(`${path}/upload`, { offset, base64 });
       }
-      await api.post(withQuery(`${path}/import`, { db }), { ifExists, resumes, ...text });
+      await api.post(withQuery(`${path}/import`, { db }), {
+        ifExists,
+        resumes,
+        versionstamps,
+        ...text,
+      });
       return path;
     },
   });
@@ -134,7 +150,10 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
             {...control}
             type="file"
             required
-            onChange={(event) => setFile(event.target.files?.[0])}
+            onChange={(event) => {
+              setFile(event.target.files?.[0]);
+              setVersionstamps(undefined);
+            }}
           />
         )}
       </Field>
@@ -153,6 +172,14 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         />
         Resume an unfinished import of this file, after what it has written
       </label>
+      {(versionstamps !== undefined || status.data?.asksForVersionstamps === true) && (
+        <Choice
+          legend="Keys that hold versionstamps of Deno Deploy"
+          options={stampChoices}
+          value={versionstamps}
+          onChange={setVersionstamps}
+        />
+      )}
       {start.isPending && (
         <Meter value={sentBytes} max={start.variables.size}>
           Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}
@@ -287,7 +314,7 @@ function Meter(props: {
 type ChoiceProps<Value extends string> = {
   legend: string;
   options: Readonly<Record<Value, readonly [label: string, hint: string]>>;
-  value: Value;
+  value: Value | undefined;
   onChange: (value: Value) => void;
 };
 
