@@ -12,6 +12,9 @@ const user = (id: number, email: string) =>
   `${JSON.stringify({ key: ['users', id], value: { email } })}\n`;
 const byEmail = { name: 'by_email', prefix: users, fields: ['email'], unique: true };
 const report = { name: 'report', cron: '0 3 29 2 *', payload: serialize('é') };
+// The import gives new versionstamps, and a message that is overdue a new time.
+const linesOf = (text: Buffer) =>
+  text.toString().replaceAll(/"(?:versionstamp|dueAt)":"[^"]+"/g, '');
 
 async function start() {
   const database = await openMemoryDatabase();
@@ -84,7 +87,7 @@ test('an index that cannot be built fails the import, which resumes after a corr
   const [file, to] = [await (await startSource()).save('sqlite'), await start()];
   await to.load(user(2, 'ada'));
   await expect(to.load(file)).rejects.toThrow(/the index by_email cannot be imported: .*users/);
-  await to.load(user(2, 'bob'), { ifExists: 'overwrite' });
+  await to.kv.atomic({ checks: [], mutations: [{ kind: 'delete', key: encodeKey(['users', 2]) }] });
   await to.load(file);
   expect(await to.names()).toEqual(['by_email', 'open', 'report']);
 });
@@ -129,9 +132,6 @@ test.each([
   const to = await start();
   await to.load(readFileSync(new URL(`golden/${name}`, import.meta.url)));
   expect(await to.names()).toEqual(names);
-  // The import gives new versionstamps, and a message that is overdue a new time.
-  const linesOf = (text: Buffer) =>
-    text.toString().replaceAll(/"(?:versionstamp|dueAt)":"[^"]+"/g, '');
   const expected = readFileSync(new URL(`golden/${name.slice(0, 5)}.ndjson`, import.meta.url));
   expect(linesOf(await to.save('ndjson'))).toBe(linesOf(expected));
 });

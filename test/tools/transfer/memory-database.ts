@@ -11,6 +11,8 @@ import { collect } from './fixtures.ts';
 
 const clock = new SystemClock();
 const all = new Uint8Array();
+const report = async () => await Promise.resolve();
+const onWrite = () => undefined;
 
 /** A database in memory, with its imports and exports. `load` and `sync` return their notes. */
 export async function openMemoryDatabase() {
@@ -39,7 +41,6 @@ export async function openMemoryDatabase() {
     },
     load: async (file: string | Buffer, options: Partial<ImportOptions> = {}) => {
       const { source, shared } = await open(file, options.prefix);
-      const report = async () => await Promise.resolve();
       const defaults = { ifExists: 'fail', isDryRun: false, restarts: false, report } as const;
       await importItems(source, database, { ...shared, ...defaults, ...options });
       return [...shared.notes].join('\n');
@@ -48,7 +49,6 @@ export async function openMemoryDatabase() {
       const { source, shared } = await open(file);
       const rewrites = { expiries: [], mappedPrefixes: [], keepsVersionstamps: false };
       const defaults = { mode: 'write', deletes: false, discardsChanges: false } as const;
-      const onWrite = () => undefined;
       await syncItems(source, database, {
         ...shared,
         ...rewrites,

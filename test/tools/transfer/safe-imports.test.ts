@@ -14,6 +14,8 @@ import { messageLine, typedLine } from './fixtures.ts';
 import { openMemoryDatabase } from './memory-database.ts';
 
 const linesOf = (count: number) => Array.from({ length: count }, (_, at) => typedLine(at)).join('');
+const lineOf = (...key: string[]) => `${JSON.stringify({ key, value: 1 })}\n`;
+const modeOf = (path: string) => statSync(path).mode & 0o777;
 
 describe('messages', () => {
   const file = messageLine(1) + messageLine(2) + messageLine(1);
@@ -67,7 +69,7 @@ describe('messages', () => {
     await load(messageLine(1, 'mail'));
     const [, request] =
       call.mock.calls.find(([method]) => method === kvMethods.SetImportRecord) ?? [];
-    expect(request).toHaveProperty('id', 'IDHERE');
+    expect(request).toHaveProperty('id', 'm.678mxASUBJybm3-zOS1O.1');
   });
 });
 
@@ -114,17 +116,16 @@ test('a false conflict of the empty range skips no entry', async () => {
 
 describe.each(['load', 'sync'] as const)('a %s of keys from Deno Deploy', (how) => {
   const stamp = '01000000a1b2c3d40000';
-  /** The log comes after several pages and batches. */
-  const fileOf = (part: string) =>
-    `${linesOf(1100)}${JSON.stringify({ key: ['the log', part], value: 1 })}\n`;
 
   test.each([stamp, '01000000a1b2c3d40007', `paid:${stamp}`])(
     'writes nothing until %s is mapped or kept',
     async (part) => {
+      const line = lineOf('the log', part);
       const [one, other] = [await openMemoryDatabase(), await openMemoryDatabase()];
-      await expect(one[how](fileOf(part))).rejects.toThrow(/--map-versionstamps .*the log.*--keep/);
+      await expect(one[how](linesOf(1100) + line)).rejects.toThrow(
+        /--map-versionstamps .*the log.*--keep/,
+      );
       expect(await one.items()).toEqual([]);
-      const line = fileOf(part).slice(linesOf(1100).length);
       await one[how](line, { mappedPrefixes: [encodeKey(['the log'])] });
       await other[how](line, { keepsVersionstamps: true });
       const keys = [...(await one.items()), ...(await other.items())].map(({ key }) =>
@@ -139,8 +140,7 @@ describe.each(['load', 'sync'] as const)('a %s of keys from Deno Deploy', (how) 
 
   test('asks about a prefix that is not mapped, and not about a random id', async () => {
     const database = await openMemoryDatabase();
-    const line = (...key: string[]) => `${JSON.stringify({ key, value: 1 })}\n`;
-    const file = line('a', stamp) + line('b', stamp) + line('c', '0100aaaaaaaaaaaaaaaa');
+    const file = lineOf('a', stamp) + lineOf('b', stamp) + lineOf('c', '0100aaaaaaaaaaaaaaaa');
     await expect(database[how](file, { mappedPrefixes: [encodeKey(['a'])] })).rejects.toThrow(
       'add --map-versionstamps b/, which',
     );
@@ -148,8 +148,6 @@ describe.each(['load', 'sync'] as const)('a %s of keys from Deno Deploy', (how) 
 });
 
 describe.runIf(process.platform !== 'win32')('only its owner can read', () => {
-  const modeOf = (path: string) => statSync(path).mode & 0o777;
-
   test.each([
     ['out.ndjson', 'ndjson'],
     ['out.csv', 'csv'],
