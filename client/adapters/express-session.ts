@@ -18,6 +18,8 @@ export type SessionStoreOptions = StorageOptions & {
 /** Receives an error, or `null` and the result. */
 type Callback<T = void> = (error: unknown, result?: T) => void;
 type Version = { readonly key: KvKey; readonly versionstamp: string; readonly expireAt: number };
+/** A session without its cookie's date, which every request moves. */
+type Content = { readonly text: string; readonly lifeMs: number };
 type Renewal = { readonly key: string; readonly bytes: number; readonly at: number };
 
 const dayMs = 86_400_000;
@@ -36,6 +38,8 @@ export class SessionStore extends expressSession.Store {
   readonly #ttlMs: number;
   /** The entry from which each request's session was read. */
   readonly #versions = new WeakMap<SessionData, Version>();
+  /** What each request's session held when it was read, until the request saves a change. */
+  readonly #contents = new WeakMap<SessionData, Content>();
   /** When this store last wrote each session's expiry. */
   readonly #renewals = new RecentCache<Renewal>(renewalsBytesMax);
 
@@ -57,13 +61,17 @@ export class SessionStore extends expressSession.Store {
     return respond(callback, () => this.#read(id));
   }
 
-  /** Saves a session, which expires with its cookie. */
+  /** Saves a session, which expires with its cookie. A session that its request has not changed is only renewed. */
   set(id: string, session: SessionData): Promise<void>;
   set(id: string, session: SessionData, callback?: Callback): void;
   set(id: string, session: SessionData, callback?: Callback): unknown {
     return respond(callback, async () => {
-      const [text, lifeMs] = [JSON.stringify(session), this.#lifeOf(session)];
       const wasRead = 'id' in session && session.id === id && this.#versions.has(session);
+      const before = wasRead ? this.#contents.get(session) : undefined;
+      // With `resave`, the middleware saves after every request. Writing would undo another request's change.
+      if (before && isSame(before, contentOf(session))) return await this.touch(id, session);
+      this.#contents.delete(session);
+      const [text, lifeMs] = [JSON.stringify(session), this.#lifeOf(session)];
       // A request saves the session that it has read only if that still exists, or it would undo a sign-out.
       await this.#storage[wasRead ? 'replace' : 'set']([id], text, lifeMs);
       this.#noteRenewal(id, await this.#storage.kv());
@@ -125,7 +133,10 @@ export class SessionStore extends expressSession.Store {
   ): Session & SessionData {
     const session = super.createSession(request, data);
     const version = this.#versions.get(data);
-    if (version) this.#versions.set(session, version);
+    if (version) {
+      this.#versions.set(session, version);
+      this.#contents.set(session, contentOf(session));
+    }
     return session;
   }
 
@@ -177,6 +188,23 @@ export class SessionStore extends expressSession.Store {
     const lives = [expiresOf(session) - Date.now(), maxAge];
     return lives.find((ms) => Number.isFinite(ms)) ?? this.#ttlMs;
   }
+}
+
+function contentOf(session: SessionData): Content {
+  const { cookie } = session;
+  const attributes = JSON.stringify(cookie, (name, value: unknown) =>
+    name === 'expires' || name === 'originalMaxAge' ? undefined : value,
+  );
+  const text = JSON.stringify({ ...session, cookie: attributes });
+  return { text, lifeMs: typeof cookie.originalMaxAge === 'number' ? cookie.originalMaxAge : NaN };
+}
+
+/** The middleware derives the lifetime from two readings of the clock, so the lifetime drifts in a request. */
+function isSame(before: Content, after: Content): boolean {
+  const driftMsMax = Math.min(cookieResolutionMs, renewalShareMin * before.lifeMs);
+  const hasSameLife =
+    Object.is(before.lifeMs, after.lifeMs) || Math.abs(before.lifeMs - after.lifeMs) <= driftMsMax;
+  return hasSameLife && before.text === after.text;
 }
 
 function expiryOf(lifeMs: number): { expireIn: number } {

@@ -21,15 +21,19 @@ type KeyvEntry = {
   readonly ttl?: number | undefined;
 };
 
-/** A store for Keyv. Give each `Keyv` a store of its own, because Keyv keeps its namespace in the store. */
+/** A store for Keyv. A second `Keyv` on the same store throws, because Keyv keeps its namespace in the store. */
 export class KeyvKvorum {
   /** Keyv 4 and 5 offer `iterator` only for a fixed list of dialects, and use the name for nothing else. */
   readonly opts = { dialect: 'postgres' };
   readonly #storage: Storage;
   #isKeyv6 = false;
   #namespace: string | undefined;
-  /** Each new `Keyv` calls `on`, and then sets the namespace. */
-  #hasNewOwner = false;
+  #hasOwner = false;
+  /**
+   * What would show that a new `Keyv` is taking the store. Keyv 4 and 5 call `on`, and then set the namespace. Keyv 6 reads
+   * `capabilities`, and then calls `on`. A call of `on` alone may be the application's.
+   */
+  #awaited: 'namespace' | 'on' | undefined;
 
   /** Creates a store to pass to `Keyv`. */
   constructor(options: KeyvKvorumOptions) {
@@ -40,6 +44,7 @@ export class KeyvKvorum {
     Object.defineProperty(this, 'capabilities', {
       get: () => {
         this.#isKeyv6 = true;
+        this.#awaited = 'on';
         return { expires: false };
       },
     });
@@ -51,15 +56,7 @@ export class KeyvKvorum {
   }
 
   set namespace(namespace: string | undefined) {
-    const isShared = this.#hasNewOwner && this.#namespace !== undefined;
-    this.#hasNewOwner = false;
-    // Not an error, because Keyv's own test suite passes a store on to a second `Keyv`.
-    if (isShared && namespace !== this.#namespace) {
-      // oxlint-disable-next-line no-console -- there is no logger in a user's program
-      console.warn(
-        'kvorum: two Keyv share a store, so the first now uses the namespace of the second; give each Keyv a new KeyvKvorum',
-      );
-    }
+    if (this.#awaited === 'namespace') this.#take();
     this.#namespace = namespace;
   }
 
@@ -128,8 +125,19 @@ export class KeyvKvorum {
 
   /** The store emits nothing: a call that fails rejects. */
   on(_event: string, _listener: unknown): this {
-    this.#hasNewOwner = true;
+    if (this.#awaited === 'on') this.#take();
+    else this.#awaited = 'namespace';
     return this;
+  }
+
+  /** With two owners, both would use one namespace, so each would read and clear the other's items. */
+  #take(): void {
+    this.#awaited = undefined;
+    if (this.#hasOwner)
+      throw new TypeError(
+        'another Keyv uses this store; give each Keyv a new KeyvKvorum, and a namespace of its own',
+      );
+    this.#hasOwner = true;
   }
 
   /** Keyv passes a number on as it is, unless it adds a namespace. */

@@ -2,6 +2,7 @@
 import type { Driver, StorageValue, WatchCallback } from 'unstorage';
 import { classOf } from '../../base/realms.ts';
 import type { Kv } from '../kv.ts';
+import type { KvKey } from '../types.ts';
 import { Storage } from './storage.ts';
 import type { Path, StorageOptions } from './storage.ts';
 
@@ -10,8 +11,12 @@ type Ttl = {
   readonly ttl?: number | undefined;
 };
 
-/** The options of `kvorumDriver`. The default `prefix` is `['unstorage']`. */
-export type KvorumDriverOptions = StorageOptions & Ttl;
+/** The options of `kvorumDriver`. */
+export type KvorumDriverOptions = Omit<StorageOptions, 'prefix'> &
+  Ttl & {
+    /** The first parts of every key. Each mount needs its own, because clearing deletes the whole range. */
+    readonly prefix: KvKey;
+  };
 
 /** Returns a driver to pass to unstorage's `createStorage`. */
 export function kvorumDriver(
@@ -21,6 +26,11 @@ export function kvorumDriver(
   // Other drivers have this option. Without it, mounts that were meant to be separate would share their items.
   if ('base' in options)
     throw new TypeError("use the option prefix instead of base, as in { prefix: ['app'] }");
+  // unstorage does not tell a driver its mount, so two mounts with a default prefix would be one store.
+  if (!Array.isArray(options.prefix))
+    throw new TypeError(
+      "the option prefix is required: give each mount its own, as in { prefix: ['cache'] }. Items that were stored without a prefix are under ['unstorage']",
+    );
   const watches = new Set<AbortController>();
   const lifeOf = (call: Ttl | undefined): number | undefined => {
     const ttl = call?.ttl ?? options.ttl ?? 0;

@@ -38,7 +38,7 @@ const adapters: Record<string, (options: StorageOptions) => (() => unknown)[]> =
     return [() => store.get('a'), () => store.has('a'), () => store.deleteMany(['a'])];
   },
   unstorage(options) {
-    const driver = kvorumDriver(options);
+    const driver = kvorumDriver({ ...options, prefix: ['unstorage'] });
     return [
       () => driver.hasItem('a', {}),
       () => driver.getKeys('', {}),

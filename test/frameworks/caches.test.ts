@@ -99,18 +99,27 @@ test('@keyv/test-suite passes with both clients', async () => {
         for (const add of [suite, keyvIteratorTests]) add(vitest, Keyv, () => new Store({ kv, prefix: ['suite', number] }));
       });`,
   });
-  const output = await project.run('vitest', ['run', '--testTimeout=60000'], env);
-  expect(output).toMatch(/Tests +(\d\d) passed \(\1\)/);
+  // One test passes its store on to a second Keyv, which the store refuses.
+  const others = '--testNamePattern=^(?!.*values from other namespaces)';
+  const output = await project.run('vitest', ['run', '--testTimeout=60000', others], env);
+  expect(output).toMatch(/Tests +\d\d passed \| 2 skipped/);
 });
 
 test('Keyv 6', async () => {
   const script = `
-    import { deepStrictEqual as same, ok, rejects } from 'node:assert';
+    import { deepStrictEqual as same, ok, rejects, throws } from 'node:assert';
     import Keyv from 'keyv6';
     ${clients}
     for (const [name, Store, kv] of clients) {
       const open = (options) => new Keyv(new Store({ kv, prefix: [name] }), options);
       const [keyv, other] = [open({ namespace: 'n' }), open({ serialization: false, checkExpired: false })];
+      for (const first of [{}, { namespace: 'n' }]) {
+        const store = new Store({ kv }).on('error', console.error);
+        const owner = new Keyv(store, first).on('error', console.error);
+        for (const second of [{}, { namespace: 'm' }]) throws(() => new Keyv(store, second), /another Keyv/);
+        same(store.namespace, first.namespace);
+        owner.namespace = 'o';
+      }
       const large = 'я'.repeat(100_000);
       await other.set('a', new Date(0));
       await keyv.set('a', large, 1e6);

@@ -131,7 +131,7 @@ test(
     const kv = await openKv('./data');
     const keyv = new Keyv({ store: new KeyvKvorum({ kv }) });
     await new LastKeyv4({ store: new KeyvKvorum({ kv }) }).set('a', 1, 60_000);
-    const storage = createStorage({ driver: kvorumDriver({ kv }) });
+    const storage = createStorage({ driver: kvorumDriver({ kv, prefix: ['unstorage'] }) });
     await storage.setItem('b:c', 2, { ttl: 60 });
     console.log(await keyv.get('a'), await storage.getItem('b:c'), await storage.getKeys('b'));
     console.log(ssr.renderToStaticMarkup(React.createElement(() => useConnection(kv))));

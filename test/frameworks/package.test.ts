@@ -130,7 +130,7 @@ describe('types', () => {
 
   const commonJs = `${entryPoints.map((name, at) => `export * as entry${at} from '${name}';`).join('\n')}
     export const opened: Promise<Kv> = openKv(':memory:'); import { openKv, Kv } from 'kvorum';
-    driver({ kv: opened }); import driver from 'kvorum-web/unstorage';
+    driver({ kv: opened, prefix: ['unstorage'] }); import driver from 'kvorum-web/unstorage';
     opened.then((kv) => kv.get(1));`;
   const onlyMistake = [expect.stringMatching(/'number' is not assignable to .* 'KvKey'/)];
 
