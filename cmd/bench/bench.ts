@@ -1,9 +1,10 @@
 /** The `bench` command: runs a workload against a cluster and reports throughput, latency and cost. */
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
-import { ClusterPin } from '../../client/core/index.ts';
+import { ClusterClient, ClusterPin } from '../../client/core/index.ts';
 import { LoadClient } from '../../net/index.ts';
 import type { Field } from '../../net/index.ts';
+import { withOwnKeys } from './bench-keys.ts';
 import { ClusterMonitor, cpuUsBetween, type NodeSample } from './cluster-monitor.ts';
 import {
   kvorumDialect,
@@ -12,6 +13,7 @@ import {
   startFill,
   startWorkload,
   workloadNames,
+  type Dialect,
   type LoadResult,
   type LoadShape,
   type WorkloadName,
@@ -51,6 +53,7 @@ type BenchContext = {
 
 type Connected = BenchContext & {
   readonly client: LoadClient;
+  readonly dialect: Dialect;
   readonly monitor: ClusterMonitor;
   /** Opens one more connection, to a single node. */
   readonly connect: (endpoint: string) => Promise<LoadClient>;
@@ -65,34 +68,48 @@ const fillConcurrency = 8;
 /** For batches of small values, which would otherwise spend most of the fill waiting on long links. */
 const smallFill = { valueBytesMax: 1024, concurrency: 32 };
 const fillMsMax = 600_000;
+/** A write that is still in flight when the run's keys are deleted would stay. */
+const drainMs = 30_000;
 
-/** Fills the key space if the workload reads, runs it and prints the results. Ctrl-C prints the results so far. */
+/** Fills the key space if the workload reads, runs it, prints the results and deletes the keys. Ctrl-C prints the results so far. */
 export async function runBench(raw: RawBenchOptions, context: BenchContext): Promise<ExitCode> {
   const options = readBenchOptions(raw);
   const interrupt = new AbortController();
   const stopListening = context.io.onInterrupt(() => interrupt.abort());
-  const fields = await requestHeaders(context);
-  const tls = await readTlsTrust(context.global.caFile, context.io);
-  const deps = { clock: context.clock, pin: new ClusterPin(context.global.endpoints) };
-  const monitor = await ClusterMonitor.open(context.global.endpoints, { ...deps, fields, tls });
+  const { io, global, clock, random } = context;
+  const token = await findClientToken(global.tokenFile, io);
+  requireTlsForCa(global, token, io);
+  const fields = requestHeaders(token, global);
+  const tls = await readTlsTrust(global.caFile, io);
+  const deps = { clock, pin: new ClusterPin(global.endpoints) };
+  const monitor = await ClusterMonitor.open(global.endpoints, { ...deps, fields, tls });
+  const { timeoutMs, database } = global;
+  const cleaner = new ClusterClient(
+    { endpoints: global.endpoints, timeoutMs, database, token, tls },
+    deps,
+  );
   try {
-    const endpoints = await findTargets(monitor, options, context.global);
+    const endpoints = await findTargets(monitor, options, global);
     const open = (at: readonly string[], connectionsPerEndpoint: number): Promise<LoadClient> =>
       LoadClient.open({ endpoints: at, connectionsPerEndpoint, fields, tls }, deps);
-    using client = await open(endpoints, options.connections);
     const connect = (endpoint: string): Promise<LoadClient> => open([endpoint], 1);
-    await measure(options, { ...context, client, monitor, connect, signal: interrupt.signal });
-    return interrupt.signal.aborted ? exitCodes.interrupted : exitCodes.done;
+    const { signal } = interrupt;
+    const run = async (prefix: Uint8Array): Promise<void> => {
+      using client = await open(endpoints, options.connections);
+      const dialect = kvorumDialect(options.valueBytes, prefix);
+      await measure(options, { ...context, client, dialect, monitor, connect, signal });
+    };
+    await withOwnKeys(run, { client: cleaner, random, database });
+    return signal.aborted ? exitCodes.interrupted : exitCodes.done;
   } finally {
+    cleaner.close();
     monitor.close();
     stopListening();
   }
 }
 
 /** Returns the request headers that carry the token and the database name. */
-async function requestHeaders({ io, global }: BenchContext): Promise<readonly Field[]> {
-  const token = await findClientToken(global.tokenFile, io);
-  requireTlsForCa(global, token, io);
+function requestHeaders(token: string | undefined, global: GlobalOptions): readonly Field[] {
   const fields: Field[] = token === undefined ? [] : [['authorization', `Bearer ${token}`]];
   if (global.database !== undefined) fields.push(['kvorum-database', global.database]);
   return fields;
@@ -136,16 +153,16 @@ async function findTargets(
 
 async function measure(options: BenchOptions, context: Connected): Promise<void> {
   const { io, global, monitor, signal } = context;
-  const deps = { dialect: kvorumDialect(options.valueBytes), random: context.random };
   if (readsKeys(options)) await fill(options, context);
   let before: Promise<readonly NodeSample[]> = Promise.resolve([]);
   const showsProgress = io.stdoutIsTerminal && !global.quiet && global.format === 'table';
   const startedMs = context.clock.monotonic() + options.warmupMs;
   const result = await runLoad(
-    startWorkload(options.workload, options, deps),
+    startWorkload(options.workload, options, context),
     {
       ...options,
       signal,
+      drainMs,
       onMeasure: () => {
         before = monitor.sample();
       },
@@ -180,12 +197,12 @@ function readsKeys({ workload }: BenchOptions): boolean {
 }
 
 async function fill(shape: LoadShape, context: Connected): Promise<void> {
-  const { random, signal } = context;
+  const { signal } = context;
   const isSmall = shape.valueBytes <= smallFill.valueBytesMax;
   const concurrency = isSmall ? smallFill.concurrency : fillConcurrency;
   const filled = await runLoad(
-    startFill(shape, { dialect: kvorumDialect(shape.valueBytes), random }),
-    { concurrency, warmupMs: 0, durationMs: fillMsMax, signal },
+    startFill(shape, context),
+    { concurrency, warmupMs: 0, durationMs: fillMsMax, drainMs, signal },
     context,
   );
   if (Object.keys(filled.errors).length === 0) return;

@@ -13,15 +13,16 @@ const committedTag = 0x0a;
 const isCommitted = (message: Uint8Array): boolean => message[0] === committedTag;
 const acceptAny = (): boolean => true;
 
-export function kvorumDialect(valueBytes: number): Dialect {
-  const put = new Template({ keys: 1, valueBytes }, ([key], value) =>
+/** `prefix` is the encoded start of every key. */
+export function kvorumDialect(valueBytes: number, prefix?: Uint8Array): Dialect {
+  const put = new Template({ keys: 1, valueBytes, prefix }, ([key], value) =>
     AtomicRequest.encode({ mutations: [set(key, value)] }).finish(),
   );
   const gets = {
-    strong: getTemplate(Consistency.CONSISTENCY_STRONG),
-    eventual: getTemplate(Consistency.CONSISTENCY_EVENTUAL),
+    strong: getTemplate(Consistency.CONSISTENCY_STRONG, prefix),
+    eventual: getTemplate(Consistency.CONSISTENCY_EVENTUAL, prefix),
   };
-  const list = new Template({ keys: 2, valueBytes: 0 }, ([start, end]) =>
+  const list = new Template({ keys: 2, valueBytes: 0, prefix }, ([start, end]) =>
     ListRequest.encode({
       start,
       end,
@@ -29,9 +30,9 @@ export function kvorumDialect(valueBytes: number): Dialect {
       consistency: Consistency.CONSISTENCY_STRONG,
     }).finish(),
   );
-  const atomic = new Template({ keys: 2, valueBytes }, (keys, value) =>
+  const atomic = new Template({ keys: 2, valueBytes, prefix }, (keys, value) =>
     AtomicRequest.encode({
-      checks: [{ key: encodeBenchKey(-1), versionstamp: new Uint8Array() }],
+      checks: [{ key: encodeBenchKey(-1, prefix), versionstamp: new Uint8Array() }],
       mutations: keys.map((key) => set(key, value)),
     }).finish(),
   );
@@ -54,7 +55,7 @@ export function kvorumDialect(valueBytes: number): Dialect {
     setAll: (keys, nextValue) =>
       write(
         AtomicRequest.encode({
-          mutations: keys.map((key) => set(encodeBenchKey(key), nextValue())),
+          mutations: keys.map((key) => set(encodeBenchKey(key, prefix), nextValue())),
         }).finish(),
       ),
   };
@@ -72,8 +73,8 @@ function set(key: Uint8Array | undefined, data: Uint8Array): wire.IMutation {
   };
 }
 
-function getTemplate(consistency: wire.Consistency): Template {
-  return new Template({ keys: 1, valueBytes: 0 }, (keys) =>
+function getTemplate(consistency: wire.Consistency, prefix: Uint8Array | undefined): Template {
+  return new Template({ keys: 1, valueBytes: 0, prefix }, (keys) =>
     GetRequest.encode({ keys: [...keys], consistency }).finish(),
   );
 }

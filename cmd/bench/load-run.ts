@@ -12,7 +12,7 @@ import type { NextOperation, Operation } from './workload.ts';
 
 const failurePauseMs = 100;
 const progressIntervalMs = 1000;
-const drainMsMax = 2000;
+const drainMsDefault = 2000;
 const statusNames = new Map<number, string>(
   Object.entries(grpcCodes).map(([name, code]) => [code, name]),
 );
@@ -25,11 +25,13 @@ export type LoadOptions = MeasuredTime & {
   readonly concurrency: number;
   /** Ends the run early, keeping the measurements so far. */
   readonly signal?: AbortSignal;
+  /** How long to wait for the calls that are in flight at the end. Default: 2 s. */
+  readonly drainMs?: number;
   /** Called about every second while measuring. */
   readonly onProgress?: (operations: number) => void;
 };
 
-/** Runs the load, then waits up to 2 s for the calls still in flight. */
+/** Runs the load, then waits for the calls still in flight. */
 export async function runLoad(
   next: NextOperation,
   options: LoadOptions,
@@ -86,7 +88,7 @@ class Run {
     end.cancel();
     signal?.removeEventListener('abort', onAbort);
     const result = this.#tally.result();
-    if (this.#inFlight > 0) await this.#drained.wait(drainMsMax);
+    if (this.#inFlight > 0) await this.#drained.wait(options.drainMs ?? drainMsDefault);
     return result;
   }
 

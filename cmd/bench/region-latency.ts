@@ -5,13 +5,12 @@ import { ConnectError } from '../../net/index.ts';
 import type { LoadClient } from '../../net/index.ts';
 import { formatTable } from '../common/output.ts';
 import type { NodeSample } from './cluster-monitor.ts';
-import { kvorumDialect } from './kvorum-dialect.ts';
 import { callOnce } from './load-run.ts';
 import { pace } from './pace.ts';
 import { Tally } from './tally.ts';
 import type { LoadResult } from './tally.ts';
 import { startWorkload } from './workload.ts';
-import type { LoadShape, WorkloadName } from './workload.ts';
+import type { Dialect, LoadShape, WorkloadName } from './workload.ts';
 
 export const regionKeysMax = 1000;
 /** Between the calls of one region. */
@@ -45,6 +44,7 @@ type RegionsOptions = LoadShape & {
 };
 
 type RegionsDeps = {
+  readonly dialect: Dialect;
   readonly connect: (endpoint: string) => Promise<Pick<LoadClient, 'call' | 'close'>>;
   readonly clock: Clock;
   readonly random: Random;
@@ -56,8 +56,7 @@ export async function measureRegions(
   options: RegionsOptions,
   deps: RegionsDeps,
 ): Promise<readonly RegionLatency[]> {
-  const { clock, random, signal } = deps;
-  const dialect = kvorumDialect(options.valueBytes);
+  const { clock, dialect, random, signal } = deps;
   const durationMs = Math.min(kindMsMax, options.durationMs / kinds.length);
   const probes = await Promise.all(
     options.regions.toSorted().map(async (region) => await connectIn(region, options.nodes, deps)),

@@ -110,14 +110,14 @@ export function makeValues({ valueBytes }: LoadShape, random: Random): () => Uin
   };
 }
 
-/** Encodes `["bench", n]` as Deno KV does. Other databases get the same key bytes. */
-export function encodeBenchKey(n: number): Uint8Array {
-  const key = Buffer.from([...benchPrefix, numberTag, 0, 0, 0, 0, 0, 0, 0, 0]);
-  writeKeyNumber(key, benchPrefix.length + 1, n);
+/** Encodes `[...prefix, n]` as Deno KV does. Other databases get the same key bytes. */
+export function encodeBenchKey(n: number, prefix = benchPrefix): Uint8Array {
+  const key = Buffer.from([...prefix, numberTag, 0, 0, 0, 0, 0, 0, 0, 0]);
+  writeKeyNumber(key, prefix.length + 1, n);
   return key;
 }
 
-/** The encoded prefix `["bench"]`. */
+/** The encoded prefix `["bench"]`, for the scripts, whose clusters hold nothing else. */
 const benchPrefix: Uint8Array = Buffer.from('\u0002bench\0', 'latin1');
 const numberTag = 0x21;
 
@@ -129,16 +129,19 @@ export class Template {
 
   /** `encode` builds the message from placeholder keys and a placeholder value, whose lengths never change. */
   constructor(
-    counts: { keys: number; valueBytes: number },
+    counts: { keys: number; valueBytes: number; prefix?: Uint8Array | undefined },
     encode: (keys: readonly Uint8Array[], value: Uint8Array) => Uint8Array,
   ) {
-    const keys = Array.from({ length: counts.keys }, (_, at) => encodeBenchKey(markerKey + at));
+    const { prefix = benchPrefix } = counts;
+    const keys = Array.from({ length: counts.keys }, (_, at) =>
+      encodeBenchKey(markerKey + at, prefix),
+    );
     const value = Buffer.alloc(counts.valueBytes, 0xa5);
     this.message = Buffer.from(encode(keys, value));
     this.#keyOffsets = keys.map((key) => {
       const at = this.message.indexOf(key);
       invariant(at >= 0, 'the template lacks a key');
-      return at + benchPrefix.length + 1;
+      return at + prefix.length + 1;
     });
     this.#valueOffsets = counts.valueBytes === 0 ? [] : findAll(this.message, value);
   }

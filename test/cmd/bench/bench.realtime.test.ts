@@ -3,6 +3,7 @@ import { runBench } from '../../../cmd/bench/bench.ts';
 import { exitCodes } from '../../../cmd/exit-codes.ts';
 import { runProgram } from '../../../cmd/program.ts';
 import { SystemClock } from '../../../base/system.ts';
+import { openKv } from '../../../client/index.ts';
 import { AdminClient } from '../../../client/core/admin/admin-client.ts';
 import { CatalogClient } from '../../../client/core/admin/catalog-client.ts';
 import { waitFor } from '../../support/cluster/cluster-process.ts';
@@ -20,8 +21,8 @@ async function run(
   endpoint: string,
   output: string,
   args: readonly string[],
+  io = new FakeIo(),
 ): Promise<{ readonly code: number; readonly io: FakeIo }> {
-  const io = new FakeIo();
   io.files.set('token', 'the-admin-token\n');
   const clock = new SystemClock();
   const code = await runProgram(['bench', '--endpoint', endpoint, '--output', output, ...args], {
@@ -57,6 +58,33 @@ test('bench prints its results as a table or as JSON', async () => {
   expect(report).toHaveProperty('operations');
   expect(report).not.toHaveProperty('regions');
   expect(table.io.stdout).not.toContain('region');
+});
+
+test.each(['put', 'mixed', 'atomic'])(
+  'the workload %s leaves the database as it was',
+  async (name) => {
+    await using single = await SingleNode.start();
+    await using kv = await openKv(single.endpoint);
+    for (const n of [-1, 0, 1, 2]) await kv.set(['bench', n], 'mine');
+    const before = await Array.fromAsync(kv.list({ prefix: [] }));
+    const { io } = await run(single.endpoint, 'table', [...short, '--workload', name]);
+    expect(io.stdout).toMatch(/^errors +none$/m);
+    expect(await Array.fromAsync(kv.list({ prefix: [] }))).toEqual(before);
+  },
+);
+
+test.each([
+  ['its load', ['--workload', 'put']],
+  ['its fill', ['--workload', 'get', '--keys', '100000000']],
+])('a bench that is interrupted in %s deletes its entries', async (_, args) => {
+  await using single = await SingleNode.start();
+  await using kv = await openKv(single.endpoint);
+  const io = new FakeIo();
+  const running = run(single.endpoint, 'table', ['--duration', '1h', ...args], io);
+  await expect.poll(() => kv.count({ prefix: ['kvorum.bench'] }), { timeout: 20_000 }).not.toBe(0);
+  io.interrupt();
+  expect((await running).code).toBe(exitCodes.interrupted);
+  expect(await kv.count({ prefix: [] })).toBe(0);
 });
 
 test('with regions, bench also prints the latency of each kind of operation', async () => {

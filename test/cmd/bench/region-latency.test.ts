@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SystemClock } from '../../../base/system.ts';
+import { kvorumDialect } from '../../../cmd/bench/kvorum-dialect.ts';
 import { formatRegions, measureRegions } from '../../../cmd/bench/region-latency.ts';
 import { ConnectError } from '../../../net/index.ts';
 import type { LoadClient } from '../../../net/index.ts';
@@ -35,6 +36,7 @@ test('a region that is down and calls that fail are shown as such', async () => 
     { keys: 100, valueBytes: 1, durationMs: 1, regions: ['us', 'eu', 'asia'], nodes },
     {
       connect,
+      dialect: kvorumDialect(1),
       clock: new SystemClock(),
       random: seededRandom(1),
       signal: new AbortController().signal,

@@ -111,6 +111,13 @@ test('a template overwrites only its keys and values', () => {
   const template = new Template({ keys: 2, valueBytes: 8 }, frame);
   const value = Buffer.from('12345678');
   template.key(0, 5).key(1, 6).value(value);
-  expect(template.message).toEqual(Buffer.from(frame([5, 6].map(encodeBenchKey), value)));
+  expect(template.message).toEqual(
+    Buffer.from(
+      frame(
+        [5, 6].map((n) => encodeBenchKey(n)),
+        value,
+      ),
+    ),
+  );
   expect(() => template.key(2, 7)).toThrow('the template has fewer keys');
 });
