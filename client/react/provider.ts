@@ -18,8 +18,8 @@ export type KvProviderProps = { readonly children?: React.ReactNode } & (
       readonly openKv: (options: OpenKvOptions) => Promise<Kv>;
       /** Returns the user's token, or null. It may be another function in each render. */
       readonly token: KvTokenFunction | KvCachedTokenFunction;
-      /** The identity library's id of the user, or null if nobody is signed in. A change ends the former user's data and calls at once. */
-      readonly user?: User;
+      /** The identity library's id of the user, null if nobody is signed in, or undefined while the library loads. A change ends the former user's data and calls at once. */
+      readonly user: User;
     })
   | {
       /** The provider does not close this client. */
@@ -43,9 +43,22 @@ const useEarlyEffect = 'document' in globalThis ? React.useLayoutEffect : React.
 export function KvProvider(props: KvProviderProps): React.ReactElement {
   const given = 'kv' in props ? props.kv : undefined;
   const value = useMemo(() => given && { kv: given }, [given]);
+  checkUser(props);
   if ('kv' in props) return createElement(Context.Provider, { value }, props.children);
   // Another cluster or database needs another client.
   return createElement(OpeningProvider, { ...props, key: idOf([props.endpoints, props.database]) });
+}
+
+/** Only `user` tells the provider of a sign-out. The client would keep the former user's token until its renewal. */
+function checkUser(props: KvProviderProps): void {
+  if (!('kv' in props) && !('user' in props))
+    throw new TypeError(
+      "KvProvider: pass user: the identity library's id of the user, null if nobody is signed in, or undefined while it loads",
+    );
+  if ('kv' in props && 'user' in props)
+    throw new TypeError(
+      'KvProvider: user has no effect with kv; pass openKv and token instead of kv, or call kv.user.reset() at a sign-out',
+    );
 }
 
 /** Returns the client of the nearest `KvProvider`. */

@@ -150,16 +150,20 @@ test('a hidden component keeps its data, but not for another user', async () => 
 });
 
 test('a server renders the children without a call, and mistakes are named', () => {
-  const token = vi.fn<() => string>();
-  expect([provide({ openKv, endpoints, token }), provide({ kv: backend })]).toEqual([
+  const [token, user] = [vi.fn<() => string>(), undefined];
+  expect([provide({ openKv, endpoints, token, user }), provide({ kv: backend })]).toEqual([
     'waiting true',
     'waiting true',
   ]);
   expect(token).not.toHaveBeenCalled();
-  expect(() => provide({ openKv, endpoints, token: Promise.resolve('a') })).toThrow(
+  expect(() => provide({ openKv, endpoints, token: Promise.resolve('a'), user })).toThrow(
     'must be a function',
   );
-  expect(() => provide({ openKv: openMain, endpoints, token })).toThrow("the web client's openKv");
+  expect(() => provide({ openKv: openMain, endpoints, token, user })).toThrow(
+    "the web client's openKv",
+  );
+  expect(() => provide({ openKv, endpoints, token })).toThrow('pass user');
+  expect(() => provide({ kv: backend, user: 'ada' })).toThrow('user has no effect with kv');
   expect(() => renderToString(createElement(Page))).toThrow('needs a KvProvider');
 });
 
