@@ -44,7 +44,12 @@ import { groupCommand } from './group/group-commands.ts';
 import { inOneGroup } from './group/group-option.ts';
 import { transferCommands } from './transfer/commands.ts';
 import { formatFailure, describeUsageError, requireKnownCommand } from './common/usage-errors.ts';
-import { isOffline, requireTlsForCa, warnOfUnusedDatabase } from './common/unused-options.ts';
+import {
+  isOffline,
+  lacksDatabase,
+  requireTlsForCa,
+  warnOfUnusedDatabase,
+} from './common/unused-options.ts';
 import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
 import { completionTimeout, listNames } from './completion/names.ts';
@@ -60,7 +65,7 @@ import { arrangeHelp } from './manual/help-layout.ts';
 import { recoverCommand, resetAdminCommand } from './recover/commands.ts';
 import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
-import { warnOfMisspeltVariables } from './config/unknown-variables.ts';
+import { refuseMisspeltVariables, warnOfSimilarVariables } from './config/unknown-variables.ts';
 import { readTlsTrust } from './config/tls-files.ts';
 import { defaultBasePort, defaultNodeCount } from './up/plan.ts';
 import type { UpOptions } from './up/up.ts';
@@ -170,10 +175,13 @@ class ProgramRun {
       .helpCommand(false)
       .hook('preAction', (_, command) => warnOfUnusedDatabase(command, this.#deps.io))
       .hook('preAction', (root, command) => {
+        // A shell runs `completion` at its start, and neither command reads a variable.
+        if (/^(?:help|completion)\b/.test(pathOf(command))) return;
+        refuseMisspeltVariables(this.#deps.io.environment, lacksDatabase(command));
         // A node warns in its log.
         const isNode = command.parent === root && command.name() === 'start';
         if (!isNode && root.opts<RawGlobalOptions>().quiet !== true)
-          warnOfMisspeltVariables(this.#deps.io);
+          warnOfSimilarVariables(this.#deps.io);
       })
       .on('beforeAllHelp', requireKnownCommand);
     const startNode = startCommand(async (given) => {

@@ -9,6 +9,12 @@ import { pathOf } from './hints.ts';
 const takesDatabase =
   /^(?:kv|index|queue|signing-key|issuer|import|export|bench|console|backup (?!keygen)|token (?:create|list))/;
 
+/** Whether a command that takes `--db` was given none. */
+export function lacksDatabase(command: Command): boolean {
+  const { db } = command.optsWithGlobals<RawGlobalOptions>();
+  return db === undefined && takesDatabase.test(pathOf(command));
+}
+
 /** Only a warning, because a script may pass the same options to every command. */
 export function warnOfUnusedDatabase(command: Command, io: Pick<CommandIo, 'writeError'>): void {
   const { db, quiet } = command.optsWithGlobals<RawGlobalOptions>();

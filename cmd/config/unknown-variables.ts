@@ -1,6 +1,7 @@
-/** Finds the KVORUM_* variables that nothing reads. They cause only a warning, because other programs may set them. */
-import { suggest } from '../../base/suggest.ts';
+/** Finds the KVORUM_* variables that nothing reads. Only a misspelling is refused, because other programs may set such variables. */
+import { isNear, suggest } from '../../base/suggest.ts';
 import type { CommandIo } from '../common/command-io.ts';
+import { UsageError } from '../common/errors.ts';
 import { nodeSettings } from './settings.ts';
 
 const prefix = 'KVORUM_';
@@ -40,35 +41,68 @@ const platformPort = /^(?:tcp|udp|sctp):\/\//;
 /** A shorter name is within two edits of many words. */
 const distinctLengthMin = 6;
 
-type UnknownVariable = { readonly warning: string; readonly hasLikelyName: boolean };
+/** No variable chooses the database, but these names look as if they did. */
+const databaseName = /^(?:DB|DATABASE)(?:_?NAME)?$/;
 
-/** For a command. A variable that resembles none of Kvorum's may belong to the caller's script, so only a node logs it. */
-export function warnOfMisspeltVariables(io: Pick<CommandIo, 'environment' | 'writeError'>): void {
-  for (const { warning, hasLikelyName } of findUnknownVariables(io.environment))
-    if (hasLikelyName) io.writeError(`warning: ${warning}\n`);
+type UnknownVariable = {
+  readonly variable: string;
+  /** Never has the value, which may be a secret. */
+  readonly warning: string;
+  readonly resembles: 'a name closely' | 'a name' | 'a database' | 'nothing';
+};
+
+/**
+ * Throws `UsageError` if the command would silently use a default in place of a variable's value. `needsDatabase` is true
+ * for a command that takes `--db` and was given none.
+ */
+export function refuseMisspeltVariables(
+  environment: CommandIo['environment'],
+  needsDatabase: boolean,
+): void {
+  const problems = findUnknownVariables(environment)
+    .filter(
+      ({ resembles }) =>
+        resembles === 'a name closely' || (resembles === 'a database' && needsDatabase),
+    )
+    .map(({ variable, warning }) => `${warning}\nCorrect or unset ${variable}.`);
+  if (problems.length > 0) throw new UsageError(problems.join('\n'));
 }
 
-/** A warning never has the value, which may be a secret. */
+/** For a command. A variable that resembles none of Kvorum's may belong to the caller's script, so only a node logs it. */
+export function warnOfSimilarVariables(io: Pick<CommandIo, 'environment' | 'writeError'>): void {
+  for (const { warning, resembles } of findUnknownVariables(io.environment))
+    if (resembles === 'a name') io.writeError(`warning: ${warning}\n`);
+}
+
 export function findUnknownVariables(
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: CommandIo['environment'],
 ): readonly UnknownVariable[] {
-  return Object.entries(environment).flatMap(([variable, value = '']) => {
+  return Object.entries(environment).flatMap(([variable, value = '']): UnknownVariable[] => {
     const upper = variable.toUpperCase();
-    if (!upper.startsWith(prefix) || value.trim() === '') return [];
-    const name = upper.slice(prefix.length);
+    if (!/^K[A-Z]+_/.test(upper) || value.trim() === '') return [];
+    const unknown = (resembles: UnknownVariable['resembles'], hint: string): UnknownVariable[] => [
+      { variable, resembles, warning: `${variable} is unknown, and has no effect${hint}` },
+    ];
+    // The prefix may be the misspelt part.
+    const [start = '', name = ''] = upper.split(/(?<=^[^_]*)_/);
+    if (!isNear(start, 'KVORUM')) return [];
+    const hasPrefix = upper.startsWith(prefix);
     // Windows finds a variable in any letter case.
-    if (known.has(name) && environment[upper] !== undefined) return [];
+    if (hasPrefix && known.has(name) && environment[upper] !== undefined) return [];
     if (platformName.test(name) || (name.endsWith('_PORT') && platformPort.test(value))) return [];
+    if (databaseName.test(name) || isNear(name, 'DATABASE'))
+      return unknown('a database', '; choose a database with --db');
     const candidates = settable.filter(
       (each) => each.length >= distinctLengthMin || each[0] === name[0],
     );
-    // Otherwise a command would change the default database without a word.
-    const hint = ['DB', 'DATABASE'].includes(name)
-      ? '; choose a database with --db'
-      : suggest(name, candidates).replace('mean ', `mean ${prefix}`);
-    return {
-      warning: `${variable} is unknown, and has no effect${hint}`,
-      hasLikelyName: hint !== '',
-    };
+    const near = candidates.filter((each) => isNear(upper, prefix + each));
+    if (near.length > 0) return unknown('a name closely', hintFor(name, near));
+    if (!hasPrefix) return [];
+    const hint = hintFor(name, candidates);
+    return unknown(hint === '' ? 'nothing' : 'a name', hint);
   });
+}
+
+function hintFor(name: string, candidates: readonly string[]): string {
+  return suggest(name, candidates).replace('mean ', `mean ${prefix}`);
 }

@@ -15,7 +15,7 @@ import { tokenFiles } from '../config/token-files.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 import { suggest } from '../../base/suggest.ts';
-import { warnOfMisspeltVariables } from '../config/unknown-variables.ts';
+import { warnOfSimilarVariables } from '../config/unknown-variables.ts';
 import { readTextFile } from '../input/text.ts';
 
 export type StartArguments = {
@@ -57,7 +57,7 @@ export async function start(
     ...metrics.problems,
   ];
   const { printConfig } = given;
-  if (printConfig !== false || problems.length > 0) warnOfMisspeltVariables(io);
+  if (printConfig !== false || problems.length > 0) warnOfSimilarVariables(io);
   if (printConfig === 'json') await io.writeOut(`${JSON.stringify(resolved.origins)}\n`);
   else if (printConfig === 'table') await io.writeOut(formatOrigins(resolved.origins));
   if (problems.length > 0 || resolved.kind === 'invalid') {

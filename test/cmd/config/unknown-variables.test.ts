@@ -24,11 +24,55 @@ test.each([
   ]);
 });
 
-test.each(['KVORUM_DB', 'KVORUM_DATABASE'])('%s points to --db', (typed) => {
-  expect(findUnknownVariables({ [typed]: 'shop' })).toEqual([
-    { warning: expect.stringContaining('choose a database with --db'), hasLikelyName: true },
-  ]);
+async function runWith(variable: string, line: string) {
+  const io = new FakeIo();
+  io.environment = { [variable]: 'shop' };
+  let isOpened = false;
+  const openClient = () => {
+    isOpened = true;
+    return new FakeClient();
+  };
+  const { code, stderr } = await runCommand(line.split(' '), { io, openClient });
+  return { code, stderr, isOpened };
+}
+
+test.each(['KVORUM_DB', 'KVORUM_DATABASE', 'KVORUM_DATABSE', 'KVORUM_DB_NAME', 'kvorum_db'])(
+  '%s ends a command that lacks --db',
+  async (typed) => {
+    for (const line of ['kv delete --all --yes', 'kv get a --quiet', 'queue purge --yes', 'bench'])
+      expect(await runWith(typed, line)).toEqual({
+        code: 2,
+        stderr: expect.stringContaining('choose a database with --db'),
+        isOpened: false,
+      });
+    for (const line of ['kv set a 1 --db shop', 'db list'])
+      expect(await runWith(typed, line)).toMatchObject({ code: 0, stderr: '' });
+  },
+);
+
+test.each([
+  'KVORUM_ENDPOINTS',
+  'KVORUM_NMAE',
+  'kvorum_region',
+  'KVOURM_ENDPOINT',
+  'KVORUM_TOKENFILE',
+])('the misspelling %s ends a command and a node, but not the help', async (typed) => {
+  for (const line of ['db list --quiet', 'kv set a 1 --db shop', 'start --name n1 --data d'])
+    expect(await runWith(typed, line)).toEqual({
+      code: 2,
+      stderr: expect.stringMatching(/did you mean KVORUM_\w+\?\nCorrect or unset/),
+      isOpened: false,
+    });
+  for (const line of ['help', 'completion bash'])
+    expect(await runWith(typed, line)).toMatchObject({ code: 0, stderr: '' });
 });
+
+test.each(['KVORUM_VERSION', 'KVORUM_HOME', 'KVORUM_URL', 'KVORUM_TOKEN', 'KV_DATA', 'QUORUM_DB'])(
+  '%s ends no command',
+  async (variable) => {
+    expect(await runWith(variable, 'kv set a 1')).toMatchObject({ code: 0 });
+  },
+);
 
 test.each(['KVORUM', 'KVORUM_PEER', 'KVORUM_G2_READ_REPLICAS'])(
   'what Kubernetes adds for the service %s is silent',
