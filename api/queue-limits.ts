@@ -1,6 +1,8 @@
 /** The queue limits that a client can reach. See also docs/guide/queues.md. */
 import { electionHoldMs, streamSilenceMsMax } from './limits.ts';
 
+export { deadLetterBytesMax } from './model/index.ts';
+
 /** Messages plus mutations in one atomic write; also acknowledgements in one write or settle request. */
 export const settledMax = 1000;
 /** Keys that a message is written to if it cannot be delivered. */

@@ -176,7 +176,7 @@ Examples:
   kvorum queue listen --topic mail --exec ./deliver.sh --max-in-flight 4`;
 
 export const deadLetterHelp = `
-Dead letters are kept for 14 days. Each queue keeps at most the latest 10000.
+Dead letters are kept for 14 days. While a queue has 1 GiB of them, it drops new ones. kvorum doctor reports drops.
 
 Examples:
   kvorum queue dlq list --topic mail
@@ -202,6 +202,7 @@ Examples:
   kvorum status --endpoint node1.example:4513,node2.example:4513 --output json`;
 
 export const benchHelp = `
+Each run writes under a new prefix, kvorum.bench/ID, and deletes that prefix at the end, also after Ctrl-C.
 All workloads except put and atomic first write every key. On a cluster with regions, bench then measures the latency of
 each kind of operation through a node of each region, under a light load.
 

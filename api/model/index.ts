@@ -5,6 +5,7 @@ export * from './blob.ts';
 export * from './catalog.ts';
 export * from './claim-rules.ts';
 export * from './database-id.ts';
+export * from './dead-letters.ts';
 export * from './index-definition.ts';
 export * from './index-limits.ts';
 export * from './index-selection.ts';

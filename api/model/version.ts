@@ -126,6 +126,8 @@ export const featureVersions = {
 
   /** A range deletion with only one bound in an index is refused (Y-7). */
   refusedIndexBounds: 7,
+  /** Bytes, not a count, bound a queue's dead letters, and the queue's summary counts those that are dropped. */
+  sizedDeadLetters: 7,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

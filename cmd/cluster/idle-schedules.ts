@@ -3,6 +3,7 @@ import { KvorumError } from '../../base/errors.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { checkSchedules, type Diagnosis, type Finding } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
+import { examineDeadLetters } from './dead-letters.ts';
 
 /** Each database takes a connection and a few reads. */
 const databasesMax = 100;
@@ -18,15 +19,18 @@ export async function findIdleSchedules(context: Context): Promise<Diagnosis> {
         ? (await client.catalog.databases({ limit: databasesMax + 1 })).map(({ name }) => name)
         : [options.database];
     if (names.length > databasesMax) {
-      const what = `the schedules of the databases after the first ${databasesMax}`;
+      const what = `the schedules and queues of the databases after the first ${databasesMax}`;
       unexamined.push({ what, reason: 'name one with --db' });
     }
     await mapConcurrently(names.slice(0, databasesMax), atOnceMax, async (name) => {
       findings.push(...(await examineDatabase(context, name)));
+      const letters = await examineDeadLetters(context, name);
+      findings.push(...letters.findings);
+      unexamined.push(...letters.unexamined);
     });
   } catch (error) {
     if (!(error instanceof KvorumError)) throw error;
-    unexamined.push({ what: 'some schedules', reason: error.message });
+    unexamined.push({ what: 'some schedules and queues', reason: error.message });
   }
   return { findings: findings.toSorted((a, b) => a.problem.localeCompare(b.problem)), unexamined };
 }

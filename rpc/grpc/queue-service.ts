@@ -265,7 +265,7 @@ export class QueueService {
         const summaries = await readSummaries(view, { slot, after, only }, page);
         const stats: (wire.IQueueStats & { topic: string })[] = [];
         for (const { topic, summary } of summaries.items) {
-          const { messages, deadLetters, held } = summary;
+          const { messages, deadLetters, held, account } = summary;
           const one = { countMax: 1, bytesMax: 1 };
           const [first] = (await readMessages(view, { slot, topic }, one)).items;
           stats.push({
@@ -273,6 +273,9 @@ export class QueueService {
             messages,
             deadLetters,
             held,
+            deadLetterBytes: account?.bytes,
+            droppedDeadLetters: account?.dropped,
+            lastDroppedMs: account?.droppedAt,
             ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
           });
         }

@@ -282,7 +282,7 @@ export class FakeClient {
     const { indexes = [], schedules = [] } = this.definitions.get(name) ?? {};
     return {
       call: () => Promise.resolve({ indexes }),
-      queues: { schedules: () => Promise.resolve(schedules) },
+      queues: { schedules: () => Promise.resolve(schedules), stats: () => Promise.resolve([]) },
     };
   }
 

@@ -19,6 +19,7 @@ export {
   waitingNodesOf,
 } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
+export { checkDeadLetters } from './checks/dead-letters.ts';
 export { checkGroups } from './checks/groups.ts';
 export { checkSchedules } from './checks/schedules.ts';
 export { diagnoseGroups } from './diagnose-groups.ts';

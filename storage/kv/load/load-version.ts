@@ -65,7 +65,10 @@ export function featuresToMove(key: KeyText, record: RecordText | undefined): Fe
 function featuresOfQueueRecord(key: KeyText, record: RecordText): Features {
   if (isMessageKey(key)) return featuresOfMessage(decodeQueuedMessage(record));
   if (isHeldKey(key) || isLinkKey(key)) return ['orderingKeys'];
-  if (isSummaryKey(key)) return [decodeQueueSummary(record).held !== undefined && 'orderingKeys'];
+  if (isSummaryKey(key)) {
+    const { held, account } = decodeQueueSummary(record);
+    return [held !== undefined && 'orderingKeys', account !== undefined && 'sizedDeadLetters'];
+  }
   if (withoutPause(key, record) !== record) return ['pausedSchedules'];
   if (isScheduleKey(key)) return featuresOfSchedule(decodeSchedule(key, record));
   if (findTimerTarget(key)?.kind !== 'deadLetter') return [];

@@ -10,6 +10,8 @@ import type { AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
+import { hasRoomFor, openAccount, withBytes, withDrop } from './dead-letter-account.ts';
+import type { DeadLetterAccount } from './dead-letter-account.ts';
 import { OrderedList } from './ordering.ts';
 import type { Delivery, MessageId, QueueName } from './queue-keys.ts';
 import {
@@ -18,6 +20,7 @@ import {
   decodeQueueKey,
   findTimerTarget,
   isHeldKey,
+  numberOfDeadLetter,
   queueKey,
   queueSummaryKey,
   reservationKey,
@@ -40,7 +43,7 @@ import { encodeRecord } from '../model/record.ts';
 import type { FindRecord } from '../effects.ts';
 import type { DeadLetterSpace } from '../usage/dead-letter-space.ts';
 
-/** A dead letter is deleted when its queue gets one whose number is this much higher. */
+/** Before `sizedDeadLetters`, a dead letter is deleted when its queue gets one whose number is this much higher. */
 const deadLettersMax = 10_000;
 /** Limit on the reserved deduplication keys per queue. */
 const reservationsMax = 1_000_000;
@@ -57,6 +60,8 @@ export type QueueCommitAt = {
   readonly now: WallMs;
   /** See `featureVersions.keptDueTimes`. */
   readonly keepsDueTimes?: boolean | undefined;
+  /** See `featureVersions.sizedDeadLetters`. Only commits that add or remove dead letters need it. */
+  readonly sizesDeadLetters?: boolean;
 };
 
 /** The queue-related fields of an atomic operation. */
@@ -172,7 +177,10 @@ export class QueueCommit {
     const attempts = message.attempts + 1;
     if (waitMs === undefined) {
       this.#remove(delivery);
-      if (space?.keeps(message) === false) return true;
+      if (space?.keeps(message) === false) {
+        this.#countDrop(decodeQueueKey(delivery.key));
+        return true;
+      }
       const allowed = space?.take(message, error) ?? { keys: message.keysIfUndelivered, error };
       this.#deadLetter(delivery.key, { ...message, attempts }, allowed.error, allowed.keys);
       return true;
@@ -245,8 +253,10 @@ export class QueueCommit {
     const record = this.#find(key);
     if (time > this.#at.now || record === undefined || timerOf(key, record) !== timer) return false;
     const target = findTimerTarget(key);
-    if (target?.kind === 'deadLetter') this.#removeDeadLetter(target.queue, key);
-    else if (target !== undefined) {
+    if (target?.kind === 'deadLetter') {
+      this.#removeDeadLetter(target.queue, key);
+      this.#countDrop(target.queue);
+    } else if (target !== undefined) {
       this.#writes.set(timer, undefined);
       // If the message is still queued, the key is freed when the message is deleted.
       if (!decodeReservation(record).isWaiting) this.#free(target.queue, key);
@@ -331,14 +341,24 @@ export class QueueCommit {
     }
     const queue = { slot, topic };
     const number = this.#summaryOf(queue).newestDeadLetter + 1;
-    if (number > deadLettersMax) {
-      this.#removeDeadLetter(queue, deadLetterKey(queue, number - deadLettersMax));
-    }
     const letterKey = deadLetterKey(queue, number);
     const letter = encodeDeadLetter({ diedAt: now, id, message, error });
+    const bytes = letterKey.length + letter.length;
+    const account = this.#accountOf(queue);
+    // The new one goes, because apply cannot scan for the oldest.
+    if (account !== undefined && !hasRoomFor(account, bytes)) {
+      this.#countDrop(queue);
+      return;
+    }
+    if (account === undefined && number > deadLettersMax)
+      this.#removeDeadLetter(queue, deadLetterKey(queue, number - deadLettersMax));
     this.#writes.set(letterKey, letter);
     this.#setTimer(letterKey, letter);
-    this.#count(queue, { deadLetters: 1, newestDeadLetter: 1 });
+    this.#count(queue, {
+      deadLetters: 1,
+      newestDeadLetter: 1,
+      account: account && withBytes(account, number, bytes),
+    });
   }
 
   #removeDeadLetter(queue: QueueName, key: KeyText): RecordText | undefined {
@@ -346,8 +366,24 @@ export class QueueCommit {
     if (record === undefined) return undefined;
     this.#removeTimer(key, record);
     this.#writes.set(key, undefined);
-    this.#count(queue, { deadLetters: -1 });
+    const account = this.#accountOf(queue);
+    const bytes = key.length + record.length;
+    this.#count(queue, {
+      deadLetters: -1,
+      account: account && withBytes(account, numberOfDeadLetter(key), -bytes),
+    });
     return record;
+  }
+
+  #accountOf(queue: QueueName): DeadLetterAccount | undefined {
+    if (this.#at.sizesDeadLetters !== true) return undefined;
+    const { account, newestDeadLetter } = this.#summaryOf(queue);
+    return account ?? openAccount(newestDeadLetter + 1);
+  }
+
+  #countDrop(queue: QueueName): void {
+    const account = this.#accountOf(queue);
+    if (account !== undefined) this.#count(queue, { account: withDrop(account, this.#at.now) });
   }
 
   #isFree(queue: QueueName, key: Uint8Array): boolean {
@@ -417,10 +453,10 @@ export class QueueCommit {
     return record === undefined ? emptySummary : decodeQueueSummary(record);
   }
 
-  /** Updates the summary. Clamps at 0, because legacy messages were never counted. */
+  /** Adds to the summary's counts, and replaces its account. Clamps at 0, because legacy messages were never counted. */
   #count(queue: QueueName, change: Partial<QueueSummary>): void {
     const before = this.#summaryOf(queue);
-    const sum = (name: keyof QueueSummary): number =>
+    const sum = (name: Exclude<keyof QueueSummary, 'account'>): number =>
       Math.max(0, (before[name] ?? 0) + (change[name] ?? 0));
     const after = {
       messages: Math.max(sum('messages'), sum('held')),
@@ -428,6 +464,7 @@ export class QueueCommit {
       newestDeadLetter: sum('newestDeadLetter'),
       takenKeys: sum('takenKeys'),
       held: sum('held'),
+      account: change.account ?? before.account,
     };
     const key = queueSummaryKey(queue);
     this.#summaries.set(key, after);

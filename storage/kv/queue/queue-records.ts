@@ -2,11 +2,12 @@
  * Queue records other than messages: space-separated ASCII with decimal numbers. The decoders throw `CorruptionError`
  * on malformed input.
  *
- *     summary       messages deadLetters newestDeadLetter takenKeys [held]
+ *     summary       messages deadLetters newestDeadLetter takenKeys [held] [account]    account: see dead-letter-account.ts
  *     dead letter   diedAt id[,error] message    id: 24 hex digits; error: base64url; message: see queued-message.ts
  *     reservation   until isWaiting              isWaiting: 1 while the message is queued, else 0
  *     link          previous next                places in base64url; "-" for the head
  */
+import { decodeAccount, encodeAccount, type DeadLetterAccount } from './dead-letter-account.ts';
 import type { QueuedMessage } from './queued-message.ts';
 import {
   decodeNumber,
@@ -28,6 +29,7 @@ export type QueueSummary = {
   readonly takenKeys: number;
   /** How many of `messages` wait for an earlier one with their ordering key. A decoded summary omits 0. */
   readonly held?: number;
+  readonly account?: DeadLetterAccount | undefined;
 };
 
 /** A message that ran out of retries. */
@@ -58,13 +60,21 @@ export const emptySummary: QueueSummary = {
  * numbers, which clients may still hold, are never reused.
  */
 export function encodeQueueSummary(summary: QueueSummary): RecordText | undefined {
-  const { messages, deadLetters, newestDeadLetter, takenKeys, held = 0 } = summary;
-  if (messages + deadLetters + newestDeadLetter + takenKeys === 0) return undefined;
-  const text = `${messages} ${deadLetters} ${newestDeadLetter} ${takenKeys}`;
-  return held === 0 ? text : `${text} ${held}`;
+  const { messages, deadLetters, newestDeadLetter, takenKeys, held = 0, account } = summary;
+  if (messages + deadLetters + newestDeadLetter + takenKeys === 0 && account === undefined)
+    return undefined;
+  const counts = `${messages} ${deadLetters} ${newestDeadLetter} ${takenKeys}`;
+  const text = held === 0 ? counts : `${counts} ${held}`;
+  return account === undefined ? text : `${text} ${encodeAccount(account)}`;
 }
 
 export function decodeQueueSummary(record: RecordText): QueueSummary {
+  if (!record.includes(',')) return decodeCounts(record);
+  const at = record.lastIndexOf(' ');
+  return { account: decodeAccount(record.slice(at + 1)), ...decodeCounts(record.slice(0, at)) };
+}
+
+function decodeCounts(record: RecordText): QueueSummary {
   const [messages = -1, deadLetters = -1, newestDeadLetter = -1, takenKeys = -1, held, ...rest] =
     record.split(' ').map(decodeNumber);
   if (takenKeys < 0 || held === 0 || (held ?? 0) > messages || rest.length > 0) throw malformed();

@@ -45,6 +45,7 @@ export function executeQueueCommand(
       versionstamp: versionstampAt(at.index),
       now: at.now,
       keepsDueTimes: clusterVersion >= featureVersions.keptDueTimes,
+      sizesDeadLetters: clusterVersion >= featureVersions.sizedDeadLetters,
     },
     find,
     new Map(),

@@ -54,7 +54,8 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
   const queue = target?.queue ?? { slot, topic: key.slice(queuesPrefixBytes + 1) };
   if (!isTopic(queue.topic)) return false;
   if (target === undefined) {
-    const counts = Object.values(decodeQueueSummary(record));
+    const { account, ...summary } = decodeQueueSummary(record);
+    const counts = Object.values({ ...summary, ...account });
     return key === queueSummaryKey(queue) && counts.every((count) => count < numberMax);
   }
   if (target.kind === 'reservation') {

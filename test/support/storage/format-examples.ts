@@ -201,6 +201,18 @@ export async function encodeExamples(): Promise<ReadonlyMap<string, Uint8Array>>
       ),
     ],
     [
+      'queue-summary-with-account',
+      bytesOfText(
+        encodeQueueSummary({
+          messages: 3,
+          deadLetters: 1,
+          newestDeadLetter: 2,
+          takenKeys: 0,
+          account: { firstNumber: 1, bytes: 96, dropped: 1, droppedAt: 1_700_000_000_000 },
+        }) ?? '',
+      ),
+    ],
+    [
       'dead-letter',
       bytesOfText(
         encodeDeadLetter({ diedAt: dueAt, id: queuePlace, message: { ...enqueue, attempts: 3 } }),

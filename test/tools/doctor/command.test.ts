@@ -96,7 +96,7 @@ test('a schedule whose message nobody takes is a note', async () => {
   }));
   const statsPage = ({ topic }) => Promise.resolve(queues.filter((each) => each.topic === topic));
   cluster.client.forDatabase = () => ({
-    queues: { schedules: () => Promise.resolve(schedules), statsPage },
+    queues: { schedules: () => Promise.resolve(schedules), statsPage, stats: async () => queues },
   });
   expect(await run(cluster, '--db', 'shop')).toMatchObject({
     code: 0,
@@ -110,6 +110,20 @@ test('a schedule whose message nobody takes is a note', async () => {
 
   cluster.client.failure = new NoLeaderError();
   expect((await run(cluster)).stdout).toContain('not examined: some schedules');
+});
+
+test('dropped dead letters are a note', async () => {
+  const cluster = new SampleCluster();
+  const queues = [{ topic: 'mail', droppedDeadLetters: 2, lastDroppedMs: immediateClock.wall() }];
+  cluster.client.forDatabase = () => ({
+    queues: { schedules: async () => [], stats: async () => queues },
+  });
+  expect(await run(cluster, '--db', 'shop')).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(
+      /^NOTE +the queue "mail" of the database shop has dropped 2 dead/,
+    ),
+  });
 });
 
 test('on a terminal, a finding is wrapped between words, and its command stays whole', async () => {

@@ -12,6 +12,16 @@ import type { At, Settled } from './model/queue-model.ts';
 /** A node's result for an entry. */
 type Seen = { readonly where: string; readonly result: Applied['result'] };
 
+type DeadLetterStats = {
+  readonly topic: string;
+  readonly deadLetters: number;
+  readonly deadLetterBytes?: number | undefined;
+  readonly droppedDeadLetters?: number | undefined;
+};
+
+/** The stored size of any dead letter of the workload. */
+const letterBytes = { min: 50, max: 250 };
+
 export class QueueChecker {
   readonly model: QueueModel;
   readonly #findings: Findings;
@@ -38,6 +48,13 @@ export class QueueChecker {
         decodeAll(command.deliveries).every((one) => !this.model.isHeldAt(one, at.index)),
         'A-11',
         () => `entry ${at.index} leases a message ahead of an earlier one with its key`,
+      );
+    }
+    if (command?.kind === 'changeDeadLetters') {
+      const count = this.model.purgeDeadLetters(command.topic, command.numbers);
+      this.#require(
+        result?.kind === 'deadLettersChanged' && result.count === count,
+        () => `entry ${at.index} does not purge the ${count} dead letters of the model on ${where}`,
       );
     }
     const settled = this.model.settle(command, at);
@@ -144,6 +161,20 @@ export class QueueChecker {
     this.#require(
       error === expected,
       () => `a dead letter has the error "${error}", but "${expected}" in the model`,
+    );
+  }
+
+  /** No run lasts long enough, or stores enough, to drop a dead letter. */
+  onDeadLetterStats(stats: DeadLetterStats): void {
+    const { topic, deadLetters, deadLetterBytes: bytes = 0, droppedDeadLetters = 0 } = stats;
+    this.#require(
+      droppedDeadLetters === 0,
+      () => `${droppedDeadLetters} dead letters were dropped`,
+    );
+    const sizedMin = deadLetters - this.model.unsizedCountIn(topic);
+    this.#require(
+      bytes >= sizedMin * letterBytes.min && bytes <= deadLetters * letterBytes.max,
+      () => `${deadLetters} dead letters count as ${bytes} bytes`,
     );
   }
 

@@ -19,6 +19,7 @@ import {
   rotated,
   streamOf,
 } from '../seeded-random.ts';
+import { purgeDeadLetters } from './dead-letter-purger.ts';
 import { holdLeases, listenThroughBreaks } from './lease-holder.ts';
 import { increment } from './mutations.ts';
 import { queueClient } from './queue-channel.ts';
@@ -86,6 +87,8 @@ export class QueueUsers {
     }
     const managing = streamOf(this.#seed, 'queue manager');
     if (chance(managing, 0.5)) void this.#repeat(manageQueue, managing);
+    const purging = streamOf(this.#seed, 'dead letter purger');
+    if (chance(purging, 0.25)) void this.#repeat(purgeDeadLetters, purging);
     const holding = streamOf(this.#seed, 'lease holder');
     if (this.#deps.ordering && chance(holding, 0.5)) void this.#repeat(holdLeases, holding);
     const breaking = streamOf(this.#seed, 'lease holder on a stream');

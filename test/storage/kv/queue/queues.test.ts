@@ -74,7 +74,11 @@ test('an undelivered payload replaces an expiring entry and does not expire', ()
   expect(machine.get(0, key)?.value).toEqual({ bytes: payload, encoding: 'v8' });
 });
 
-test('beyond 10000 dead letters, the oldest are deleted', async () => {
+test.each([
+  [6, 10_000],
+  [7, 10_500],
+])('of 10500 dead letters, cluster version %i keeps %i', async (version, kept) => {
+  apply({ kind: 'raiseClusterVersion', term: asTerm(1), version });
   for (let round = 0; round < 21; round += 1) {
     apply({ ...atomic({}), enqueues: Array.from({ length: 500 }, () => enqueue) });
     const came = changes.splice(0).map(({ key }) => encodeDelivery({ key, attempts: 0 }));
@@ -82,8 +86,8 @@ test('beyond 10000 dead letters, the oldest are deleted', async () => {
     changes.length = 0;
   }
   // One timer per dead letter, plus the summary.
-  expect(await stored('q')).toHaveLength(10_001);
-  expect(await stored('t')).toHaveLength(10_000);
+  expect(await stored('q')).toHaveLength(kept + 1);
+  expect(await stored('t')).toHaveLength(kept);
 });
 
 test('dropping a database deletes its messages, dead letters and deduplication keys', async () => {

@@ -60,6 +60,8 @@ export class QueueModel {
   readonly processed = new Set<string>();
   /** Why each message's latest attempt failed, by payload. */
   readonly errors = new Map<string, string>();
+  /** By topic, in the order of their numbers. `isSized` if the queue's account must cover the dead letter. */
+  readonly #deadLetters = new Map<string, { readonly isSized: boolean; isPurged: boolean }[]>();
   acknowledgedCount = 0;
   undeliveredCount = 0;
   releasedCount = 0;
@@ -195,6 +197,23 @@ export class QueueModel {
     return { failedAcknowledge, failedReject, writes };
   }
 
+  /** Returns how many of the dead letters existed. */
+  purgeDeadLetters(topic: string, numbers: readonly number[]): number {
+    let count = 0;
+    for (const number of numbers) {
+      const letter = this.#deadLetters.get(topic)?.[number - 1];
+      if (letter === undefined || letter.isPurged) continue;
+      letter.isPurged = true;
+      count += 1;
+    }
+    return count;
+  }
+
+  /** How many dead letters the topic has ever had from before cluster version 7. */
+  unsizedCountIn(topic: string): number {
+    return this.#deadLetters.get(topic)?.filter(({ isSized }) => !isSized).length ?? 0;
+  }
+
   #lease(command: Extract<Command, { kind: 'leaseMessages' }>, at: At): Settled {
     const { slot, term, deliveries, leaseMs } = command;
     const failedReject = (term === at.term ? deliveries : []).flatMap((bytes, position) => {
@@ -287,6 +306,10 @@ export class QueueModel {
       return [];
     }
     this.undeliveredCount += 1;
+    const { topic = '' } = enqueue;
+    const letters = this.#deadLetters.get(topic) ?? [];
+    this.#deadLetters.set(topic, letters);
+    letters.push({ isSized: this.#version() >= 7, isPurged: false });
     this.#remove(message, at);
     const value = { encoding: 'v8', bytes: enqueue.payload } as const;
     return enqueue.keysIfUndelivered.map((key) => ({ kind: 'set', key, value }));
