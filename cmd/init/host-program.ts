@@ -121,13 +121,19 @@ const restoreSteps = `  (before-restore)
 /** Where a host keeps a backup file from the operator's machine during its restore. */
 export const receivedBackup = '/var/lib/kvorum-restore/backup';
 
+/** The files by which a host is known to belong to a cluster. */
+export const clusterFiles = 'cluster-secret admin-token metrics-token ca.pem cert.pem';
+/** This file in a node's folder says that the node has been a member. */
+export const memberFile = '.member';
+
 export const hostProgram = `set -eu
 step=$1 node=$2
 umask 022
 cd /
 sudo_path=$PATH
 PATH=/usr/local/bin:$PATH:/usr/sbin:/sbin
-restoring=/var/lib/kvorum-marker/restoring
+markers=/var/lib/kvorum-marker
+restoring=$markers/restoring
 received=${receivedBackup}
 ${unitFunctions}
 is_installed() { [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; }
@@ -139,6 +145,16 @@ activate() {
 put() { install -m 640 -g kvorum $1 ${config}/.new; mv -f ${config}/.new ${config}/\${1##*/}; }
 case $step in
   (check)
+    # The input has the checksums of the files of this cluster. One match is enough, because the others may be in rotation.
+    if [ -f ${config}/kvorum.yaml ]; then
+      sums=$(cat) match=
+      for file in ${clusterFiles}; do
+        if [ -s ${config}/$file ] && echo "$sums" | grep -Fxq "$(cksum < ${config}/$file)"; then match=yes; fi
+      done
+      name=$(sed -n "s/^name:[^A-Za-z0-9#]*\\([A-Za-z0-9-]*\\).*/\\1/p" ${config}/kvorum.yaml)
+      if [ -z "$match" ]; then echo "foreign cluster"; exit; fi
+      if [ "\${name:-$node}" != $node ]; then echo "other $name"; exit; fi
+    fi
     if is_installed; then echo "installed $(uname -m)"; else echo "empty $(uname -m)"; fi ;;
   (unpack)
     release=$3
@@ -171,6 +187,11 @@ case $step in
       install -d -m 750 -g kvorum ${config}
       install -m 644 $new/kvorum.service /etc/systemd/system/
       if [ -f $new/environment ]; then install -m 600 $new/environment ${config}/; fi
+      # The new disk of a member must not begin an empty cluster.
+      if [ -f $own/${memberFile} ]; then
+        install -d -m 700 -o kvorum -g kvorum $markers
+        install -m 644 /dev/null $markers/bootstrapped
+      fi
       # kvorum.yaml comes last, because it marks the host as installed.
       mv $own/kvorum.yaml $new/
       for file in $own/* $new/kvorum.yaml; do put $file; done
@@ -198,7 +219,7 @@ case $step in
     if [ "$pid" = 0 ]; then echo stopped
     elif [ /proc/$pid/exe -ef $folder/runtime/bin/node ] && [ /usr/local/bin/kvorum -ef $folder/bin/kvorum ] && [ $next != $shipped ]; then echo current
     else echo other; fi ;;
-  (restart)
+  (check-release | restart)
     folder=$3 version=$4
     if ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
       echo too-old
@@ -209,6 +230,7 @@ case $step in
       echo bad-settings
       exit
     fi
+    if [ $step = check-release ]; then echo accepted; exit; fi
     replace_unit
     activate $folder
     systemctl restart kvorum

@@ -5,7 +5,7 @@
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { hostProgram } from './host-program.ts';
+import { clusterFiles, hostProgram, memberFile } from './host-program.ts';
 import type { NodeHost } from './hosts.ts';
 import { restoreFunctions } from './restore-script.ts';
 import { endpointOf } from './templates.ts';
@@ -82,13 +82,40 @@ require_running() {
 start_waiting() { now=$(date +%s); deadline=$((now + $1)); next_look=$((now + ${lookSeconds})); }
 is_time_to_look() { now=$(date +%s); [ "$now" -ge $next_look ] && next_look=$((now + ${lookSeconds})); }
 
+read_checksums() {
+  for file in ${clusterFiles}; do
+    for path in "$here/$file" "$here/nodes/$node/$file"; do [ ! -f "$path" ] || cksum < "$path"; done
+  done
+}
+# A secret that was replaced in only one place would be valid again on the new host, or keep the host out.
+require_current_secrets() {
+  for file in cluster-secret admin-token metrics-token; do
+    [ ! -f "$here/$file" ] || [ ! -f "$here/nodes/$node/$file" ] || cmp -s "$here/$file" "$here/nodes/$node/$file" ||
+      fail "$here/nodes/$node/$file differs from $here/$file; nothing was changed. Copy the current file over the other"
+  done
+}
+record_members() { for each in $nodes; do touch "$here/nodes/$each/${memberFile}" || true; done; }
+refuse_empty_cluster() {
+  [ -z "$named$installed" ] || return 0
+  for each in $nodes; do
+    [ ! -f "$here/nodes/$each/${memberFile}" ] ||
+      fail "this cluster has run before, but all its hosts are empty; nothing was changed. To get its data back, use --restore. To begin a new, empty cluster, delete $here/nodes/*/${memberFile}"
+  done
+}
+
 check_host() {
   echo "$node: checking $user@$host"
   change="To log in as another user, run kvorum init --refresh USER@$host"
   code=0
-  ask_host check < /dev/null || code=$?
+  ask_host check << END || code=$?
+$(read_checksums)
+END
+  to_reuse="If that node is no longer needed, stop it, and move ${config}, its data and /var/lib/kvorum-marker elsewhere"
   case $user:$code:$result in
-    (*:0:installed\\ * | *:0:empty\\ *) ;;
+    (*:0:installed\\ *) ;;
+    (*:0:empty\\ *) require_current_secrets ;;
+    (*:0:foreign\\ *) fail "$host has a node of another cluster: no secret or certificate in ${config} is one of $here; nothing was changed. Check the host's name. $to_reuse" ;;
+    (*:0:other\\ *) fail "$host has the node \${result#* }, not $node; nothing was changed. Check the host's name. $to_reuse" ;;
     (root:* | *:255:*) fail "cannot log in as $user@$host; nothing was changed. $change" ;;
     (*) fail "$user cannot use sudo without a password on $host; nothing was changed. Add the line \\"$user ALL=(ALL) NOPASSWD:ALL\\" with visudo there. $change" ;;
   esac
@@ -182,16 +209,24 @@ choose_for_upgrade() {
   advice="No further node was restarted. Correct the cause and run this script again, or go back with: sh $0 --upgrade OLD_ARCHIVE $node"
 }
 read_state() { ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"; }
-restart_node() {
+read_version() {
   version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([0-9][0-9]*\\)$/\\1/p' | head -n 1)
+}
+# Sets $refusal to the reason in $result, if any, why the chosen node cannot run the release.
+read_refusal() {
+  case $result in
+    (bad-settings) refusal="$release refuses ${config}/kvorum.yaml on $host, with the user and the environment of the unit; correct the error above, and run this script again" ;;
+    (too-old) refusal="$release does not support cluster version $version, which never decreases" ;;
+    (*) refusal= ;;
+  esac
+}
+restart_node() {
+  read_version
   [ -n "$version" ] || echo "$node: no leader responds, so it is not checked that $release supports the cluster version"
   echo "$node: restarting with $folder on $host"
   ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
-  case $result in
-    (restarted) ;;
-    (bad-settings) fail "$node was not restarted: $release refuses ${config}/kvorum.yaml on $host, with the user and the environment of the unit; correct the error above" ;;
-    (*) fail "$node was not restarted: $release does not support cluster version $version, which never decreases" ;;
-  esac
+  read_refusal
+  [ -z "$refusal" ] || fail "$node was not restarted: $refusal"
 }
 # Takes the condition, which is is_caught_up by default.
 await_node() {
@@ -256,10 +291,34 @@ upgrade_group() {
     await_upgraded
   done
 }
+# The new release would refuse the programs that such a node admits.
+refuse_open_port() {
+  KVORUM_TOKEN_FILE= DENO_KV_ACCESS_TOKEN= kvorum db list --endpoint "$endpoint" --timeout 5s 2> /dev/null | grep -q '^default ' || return 0
+  fail "$node admits gRPC calls without a token, which $release refuses; nothing was changed. First give every program a token for its database:
+  . $(quote "$here/env.sh")
+  KVORUM_TOKEN_FILE= kvorum token create --db NAME
+Then close the port with an admin token, and run this script again:
+  KVORUM_TOKEN_FILE= kvorum token create --admin --from-file $(quote "$here/admin-token")"
+}
+# Otherwise a refusal on a later host would leave the cluster between two releases.
+check_everywhere() {
+  refusals=
+  for each in $nodes; do
+    choose_unpacked "$each"
+    read_version
+    ask_host check-release "$folder" "\${version:-1}" < /dev/null || fail "no node was restarted; correct the error above on $host, and run this script again"
+    read_refusal
+    refusals="$refusals\${refusal:+
+  $node: $refusal}"
+  done
+  [ -z "$refusals" ] || fail "no node was restarted:$refusals"
+}
 upgrade_cluster() {
+  for each in $nodes; do choose "$each"; refuse_open_port; done
   # Nodes that are down may come back, but a wrong token stays wrong.
   read_status || [ $? = ${exitCodes.unavailable} ] || fail "kvorum status failed, so nothing was changed: $report"
   unpack_everywhere
+  check_everywhere
   for next_group in $groups; do upgrade_group "$next_group"; done
   echo "These nodes run $release:" $nodes
 }
@@ -309,10 +368,11 @@ fi
 for each in $nodes; do choose "$each"; check_host; done
 case $mode in
   (install)
+    refuse_empty_cluster
     for each in $nodes; do choose "$each"; install_node; done
-    [ -n "$named" ] || await_cluster ;;
-  (upgrade) upgrade_cluster ;;
-  (restore) restore_cluster ;;
+    if [ -z "$named" ]; then await_cluster; record_members; fi ;;
+  (upgrade) upgrade_cluster; record_members ;;
+  (restore) restore_cluster; record_members ;;
   (certificates)
     for each in $nodes; do
       choose "$each"

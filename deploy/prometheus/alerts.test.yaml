@@ -357,7 +357,7 @@ tests:
   - name: a port is open; other warnings do not count
     interval: 1m
     input_series:
-      - series: kvorum_warning{job="kvorum", instance="n1", code="GRPC_PORT_OPEN"}
+      - series: kvorum_warning{job="kvorum", instance="n1", code="PEER_PORT_OPEN"}
         values: 1x20
       - series: kvorum_warning{job="kvorum", instance="n1", code="ADDRESS_OUTDATED"}
         values: 1x20

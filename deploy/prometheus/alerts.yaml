@@ -272,7 +272,7 @@ groups:
   - name: kvorum-security
     rules:
       - alert: KvorumPortOpen
-        expr: kvorum_warning{code=~"PEER_PORT_OPEN|GRPC_PORT_OPEN|CLIENT_PORT_CLEAR_TEXT"} == 1
+        expr: kvorum_warning{code=~"PEER_PORT_OPEN|CLIENT_PORT_CLEAR_TEXT"} == 1
         for: 15m
         labels:
           severity: warning

@@ -162,6 +162,14 @@ test('install.sh keeps the release of an installed host', async () => {
   expect(output).toContain('n1: keeping the installed release');
 });
 
+test('the script of another cluster changes no host', async () => {
+  await hosts.must('kvorum init node1.example --dir second');
+  for (const args of ['*.tar.gz', '--upgrade --force *.tar.gz', '--certificates']) {
+    const { output } = await hosts.run(`sh second/install.sh ${args}`);
+    expect(output).toContain('node1.example has a node of another cluster');
+  }
+});
+
 test('a client needs a token, TLS and the CA', async () => {
   expect(await hosts.run('KVORUM_TOKEN_FILE= kvorum kv get a')).toMatchObject({ code: 5 });
   expect(await hosts.run('KVORUM_TLS_CA= kvorum kv get a --timeout 1s')).not.toMatchObject({
@@ -181,14 +189,10 @@ test('an unmodified Deno program uses the cluster, and peer traffic shows no key
   expect(captured).toEqual({ hasTraffic: true, key: false, value: false });
 });
 
-test('without a cluster secret, the same capture shows both key and value', async () => {
-  const members = [1, 2, 3].map((n) => `n${n}=node${n}.example:5514`).join(',');
-  await hosts.must(`
-    for n in 1 2 3; do
-      ssh node$n.example "echo a-token-for-the-control > token
-        setsid kvorum start --name n$n --data clear --token-file token --initial-cluster ${members} \\
-          --http 0.0.0.0:5512 --grpc 0.0.0.0:5513 --peer 0.0.0.0:5514 < /dev/null > clear.log 2>&1 & echo \\$! > clear.pid"
-    done`);
+test('the same capture shows both key and value on a port without TLS', async () => {
+  await hosts.must(`ssh node1.example "echo a-token-for-the-control > token
+    setsid kvorum start --name n1 --data clear --token-file token \\
+      --http 0.0.0.0:5512 --grpc 127.0.0.1:5513 --peer 127.0.0.1:5514 < /dev/null > clear.log 2>&1 & echo \\$! > clear.pid"`);
   const environment =
     'DENO_KV_ACCESS_TOKEN=a-token-for-the-control DENO_KV_DEFAULT_PATH=http://node1.example:5512';
   await hosts.waitUntil(
@@ -196,10 +200,10 @@ test('without a cluster secret, the same capture shows both key and value', asyn
     `ssh node1.example grep -q "'access to the default database'" clear.log`,
   );
   const captured = await capture(
-    5514,
+    5512,
     async () => await hosts.must(`${environment} deno run -A --unstable-kv app.ts`),
   );
-  await hosts.must(`for n in 1 2 3; do ssh node$n.example 'kill -9 $(cat clear.pid)'; done`);
+  await hosts.must(`ssh node1.example 'kill -9 $(cat clear.pid)'`);
   expect(captured).toEqual({ hasTraffic: true, key: true, value: true });
 });
 

@@ -40,6 +40,8 @@ test('a host with a new disk takes the place of its old member', async () => {
   await hosts.power('boot', 'node3');
   await hosts.must(`ssh-keyscan node3.example > .ssh/known_hosts\n${sameName}`);
   expect(await readOwnCopy('node3')).toBe(orders);
+  // The script gave the host the marker of its old disk.
+  await hosts.must('journalctl -u kvorum | grep -q "may not bootstrap a second cluster"', 'node3');
 });
 
 test('a host with another name replaces a dead host', async () => {

@@ -1,5 +1,5 @@
 /**
- * Follows docs/operations/upgrade.md on hosts that 0.5.0 installed, and then recover.md after the loss of all those
+ * Follows docs/operations/upgrade.md on hosts that 0.6.0 installed, and then recover.md after the loss of all those
  * hosts. The tests depend on each other and run in order.
  */
 import { execFile } from 'node:child_process';
@@ -22,7 +22,7 @@ const [prepare = '', changeUsers = '', upgrade = '', ...others] = findBlocks(pag
 const unit = '/etc/systemd/system/kvorum.service';
 const run = promisify(execFile);
 
-/** Writes with the client of 0.5.0 until its input ends. */
+/** Writes with the client of 0.6.0 until its input ends. */
 const load = `
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -48,7 +48,7 @@ let release = '';
 let oldRelease = '';
 
 beforeAll(async () => {
-  const script = join((await loadReleasedBuild('0.5.0')).program, '../../../scripts/archive.mjs');
+  const script = join((await loadReleasedBuild('0.6.0')).program, '../../../scripts/archive.mjs');
   release = await hosts.start();
   const old = await run(process.execPath, [script, '--node', findRuntime(), '--out', hosts.share]);
   oldRelease = basename(old.stdout.trim(), '.tar.gz');
@@ -150,6 +150,12 @@ test.each([
     'sed -i /no-such/d kvorum.yaml',
     'no-such-setting',
   ],
+  [
+    'an open peer port',
+    'sed -i s/^cluster-secret/#\\&/ kvorum.yaml',
+    'sed -i s/^#cluster-secret/cluster-secret/ kvorum.yaml',
+    'cluster-secret-file',
+  ],
   ['a key that only root can read', 'chmod 600 key.pem', 'chmod 640 key.pem', 'tls-key'],
   [
     'a wrong variable',
@@ -172,7 +178,9 @@ test.each([
   ],
 ])('a node with %s keeps running', async (_, spoil, correct, reason) => {
   await hosts.must(`cd /etc/kvorum; ${spoil}; cd`, 'node2');
-  const output = await expectRefused(`--upgrade ${release}.tar.gz n2`, reason);
+  // The leader would be restarted last.
+  await hosts.must('kvorum cluster transfer-leader n2');
+  const output = await expectRefused(`--upgrade ${release}.tar.gz`, reason);
   expect(output).toContain('refuses /etc/kvorum/kvorum.yaml on node2.example');
   await hosts.must(`cd /etc/kvorum; ${correct}; cd`, 'node2');
   expect(
@@ -183,7 +191,7 @@ test.each([
   ).toBe('');
 });
 
-test('three hosts are upgraded from 0.5.0 under load, the leader last, and no write fails', async () => {
+test('three hosts are upgraded from 0.6.0 under load, the leader last, and no write fails', async () => {
   await hosts.must('kvorum cluster transfer-leader n1');
   const output = await underLoad(upgrade);
   expect(output.match(/^n\d(?=: restarting)/gm)).toEqual(['n2', 'n3', 'n1']);
@@ -263,6 +271,7 @@ test('after the loss of all hosts, the printed commands bring back equal data', 
   await hosts.power('boot', ...hosts.names);
   expect(await hosts.must('ls -A /opt; find /etc /var/lib -name "kvorum*"', 'node1')).toBe('');
 
+  expect((await hosts.run(`${install} ${release}.tar.gz`)).output).toContain('use --restore');
   expect(await hosts.must(restore)).toContain('The backup is restored.');
   expect((await hosts.must('kvorum members')).match(/^n\d .* (?:voter|leader) /gm)).toHaveLength(3);
   expect(await hosts.must(list)).toBe(before);

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -291,10 +292,16 @@ test('--refresh replaces the unit of every release, and keeps an edited unit', a
 });
 
 /** Runs install.sh with stubs. Each sleep adds 10 s to the date. The last line of the output is the exit code. */
-function runInstall(args: string, { kvorum: command, sleep = '' }: Record<string, string>): string {
+function runInstall(
+  args: string,
+  { kvorum: command, sleep = '', ssh = '' }: Record<string, string>,
+): string {
   const stubs = {
-    ssh: `cat > /dev/null
-      case \${2##*kvorum-install } in
+    ssh: `step=\${2##*kvorum-install }
+      ${ssh}
+      cat > /dev/null
+      case $step in
+        (check-release*) echo accepted ;;
         (check*) [ -f "$1" ] || echo other > "$1"; echo installed x86_64 ;;
         (unpack*) echo /opt/new ;;
         (state*) cat "$1" ;;
@@ -375,6 +382,74 @@ test('install.sh names a refused token before it changes a host', async () => {
   await kvorum('init', 'a.invalid');
   expect(runInstall('--upgrade archive', { kvorum: 'echo wrong token; exit 5' })).toMatch(
     /a.invalid\nerror: kvorum status failed, so nothing was changed: wrong token\n1\n$/,
+  );
+});
+
+const healthy = `echo 'cluster 1234  healthy\n${rowsOf('n1 n2 n3')}'`;
+/** Runs the real check, with the folder etc/HOST in the place of the host's /etc/kvorum. */
+const realCheck = `case $step in
+  ('check '*) exec sh -c "$(printf %s "$2" | sed "s|/etc/kvorum|$PWD/etc/\${1#*@}|g")" ;;
+  (*) echo "$step" >> steps ;;
+esac`;
+
+function installFiles(node: string, host: string): void {
+  cpSync(join(dir, 'nodes', node), join(parent, 'etc', host), { recursive: true });
+}
+
+test.each(['archive n1', '--upgrade archive', '--certificates', '--restore /backups archive'])(
+  'install.sh %s changes no host that has another node, or a node of another cluster',
+  async (args) => {
+    const stubs = { kvorum: healthy, ssh: realCheck };
+    await kvorum('init', 'a.invalid,b.invalid');
+    installFiles('n2', 'a.invalid');
+    expect(runInstall(args, stubs)).toMatch(/error: a.invalid has the node n2, not n1;.*\n1\n$/);
+    installFiles('n1', 'a.invalid');
+    rmSync(dir, { recursive: true });
+    await kvorum('init', 'a.invalid,b.invalid');
+    expect(runInstall(args, stubs)).toMatch(/error: a.invalid has a node of another cl.*\n1\n$/);
+    expect(readdirSync(parent)).not.toContain('steps');
+  },
+);
+
+test('install.sh knows its host after a rotation of the certificates and of two secrets', async () => {
+  await kvorum('init', '007=a.invalid');
+  installFiles('007', 'a.invalid');
+  for (const step of ['new-ca', 'renew', 'drop-old-ca']) await kvorum('cert', step);
+  for (const name of ['cluster-secret', 'admin-token'])
+    writeFileSync(join(parent, 'etc/a.invalid', name), 'a-rotated-secret\n');
+  expect(runInstall('--certificates', { kvorum: healthy, ssh: realCheck })).toMatch(/\n0\n$/);
+});
+
+test('install.sh gives an empty host no secret that was replaced', async () => {
+  await kvorum('init', 'a.invalid');
+  writeFileSync(join(dir, 'admin-token'), 'a-rotated-secret\n');
+  expect(runInstall('archive', { kvorum: healthy, ssh: realCheck })).toMatch(
+    /nodes\/n1\/admin-token differs from .*\n1\n$/,
+  );
+});
+
+test('install.sh begins no second cluster after the loss of all hosts, but replaces one host', async () => {
+  await kvorum('init', 'a.invalid,b.invalid');
+  const stubs = { kvorum: healthy, ssh: realCheck };
+  expect(runInstall('archive', stubs)).toMatch(/healthy.\n0\n$/);
+  expect(runInstall('archive', stubs)).toMatch(/all its hosts are empty.*--restore.*\n1\n$/);
+  installFiles('n1', 'a.invalid');
+  expect(runInstall('archive', stubs)).toMatch(/healthy.\n0\n$/);
+});
+
+test('install.sh names every host whose settings are refused, before it restarts a node', async () => {
+  await kvorum('init', 'a.invalid,b.invalid,c.invalid');
+  const ssh = `case $step in ('check-release n'[13]*) echo bad-settings; exit ;; esac`;
+  const output = runInstall('--upgrade archive', { kvorum: healthy, ssh });
+  expect(output).toMatch(/no node was restarted:\n {2}n1: .* refuses .*\n {2}n3: .*\n1\n$/);
+  expect(output).not.toContain('restarting');
+});
+
+test('install.sh changes nothing while a node admits callers without a token', async () => {
+  await kvorum('init', 'a.invalid,b.invalid,c.invalid');
+  const command = `case $KVORUM_TOKEN_FILE:$* in (:db*c.invalid*) echo 'default  1' ;; (*) exit 5 ;; esac`;
+  expect(runInstall('--upgrade --force archive', { kvorum: command })).toMatch(
+    /c.invalid\nerror: n3 admits gRPC calls without a token.*token create --admin --from-file/s,
   );
 });
 
