@@ -10,7 +10,7 @@ export * from './index-definition.ts';
 export * from './index-limits.ts';
 export * from './index-selection.ts';
 export * from './issuer.ts';
-export * from './issuer-warnings.ts';
+export * from './issuer-guard.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
 export * from './selector.ts';

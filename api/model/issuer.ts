@@ -2,6 +2,7 @@
 import type { ISetIssuerRequest } from '../../protos/gen/signing.ts';
 import type { PublicSigningKey } from './catalog.ts';
 import { hasRules, canonicalRules, validateRules, type ClaimRules } from './claim-rules.ts';
+import { findUnsafeClaims, trustedClaimsMax } from './issuer-guard.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
 import type { Features } from './version.ts';
 
@@ -26,7 +27,7 @@ export type Issuer = {
   /** Where the nodes fetch the keys. Empty if the keys are fixed. */
   readonly keysUrl: string;
   readonly keys: readonly PublicSigningKey[];
-  /** Encoded keys. A string part such as `$sub` stands for a claim, and `$$` begins a part with a literal `$`. */
+  /** Encoded keys. A string part such as `$sub` stands for a claim, and `$$` begins a part with a literal `$`. A stored `read` needs `splitGuard`. */
   readonly read: readonly Uint8Array[];
   readonly write: readonly Uint8Array[];
   /** In a request, empty rules remove the stored rules, and absent rules must not. */
@@ -44,11 +45,25 @@ export function toIssuerRequest({ require, refuse, ...issuer }: NewIssuer): ISet
   return { ...others, rules: { audiences, require, refuse } };
 }
 
+export const sharedEndpoint =
+  'stands for many tenants, and no token names it as its issuer. Give the issuer of one tenant, such as https://login.microsoftonline.com/TENANT_ID/v2.0';
+
+/** Returns true for the `common` and `organizations` of Entra ID, and for the issuer that they state. */
+export function isSharedEndpoint(name: string): boolean {
+  return /\{tenantid\}|^https:\/\/login\.microsoftonline\.com\/(?:common|organizations)\b/i.test(
+    name,
+  );
+}
+
 /** Returns why no database can trust this issuer, or undefined if it is valid. */
-export function validateIssuer(issuer: Omit<Issuer, 'keys'>): string | undefined {
+export function validateIssuer(
+  issuer: Omit<Issuer, 'keys'>,
+  trustedClaims: readonly string[] = [],
+): string | undefined {
   const { name, audiences, keysUrl, read, write, rules } = issuer;
   if (!isText(name))
     return `The issuer must be the "iss" of its tokens, in 1 to ${textCharactersMax} printable characters.`;
+  if (isSharedEndpoint(name)) return `${name} ${sharedEndpoint}.`;
   if (audiences.length === 0 || audiences.length > issuerAudiencesMax || !audiences.every(isText))
     return `An issuer must have 1 to ${issuerAudiencesMax} audiences, each the "aud" of its tokens. Otherwise tokens for other applications would be accepted.`;
   if (read.length + write.length === 0)
@@ -68,7 +83,25 @@ export function validateIssuer(issuer: Omit<Issuer, 'keys'>): string | undefined
     if (texts.filter((text) => text.startsWith('$')).length > claimsPerPrefixMax)
       return `A prefix may have ${claimsPerPrefixMax} claims.`;
   }
-  return (rules && validateRules(rules)) ?? (keysUrl === '' ? undefined : validateKeysUrl(keysUrl));
+  return (
+    (rules && validateRules(rules)) ??
+    validateClaims(issuer, trustedClaims) ??
+    (keysUrl === '' ? undefined : validateKeysUrl(keysUrl))
+  );
+}
+
+function validateClaims(
+  issuer: Omit<Issuer, 'keys'>,
+  trustedClaims: readonly string[],
+): string | undefined {
+  const areNames = trustedClaims.every((claim) => isText(claim) && !claim.startsWith('$'));
+  if (trustedClaims.length > trustedClaimsMax || !areNames)
+    return `An issuer may trust ${trustedClaimsMax} claims, each named in printable characters and without a "$" before it.`;
+  const [unsafe] = findUnsafeClaims(issuer, trustedClaims);
+  return (
+    unsafe &&
+    `${unsafe} If your users cannot choose the claim, name it as trusted: with --trust-claim, or "trustedClaims" in JSON.`
+  );
 }
 
 /** Returns about the size of the keys in the stored record. */

@@ -31,6 +31,13 @@ export function issuerCommand(run: Run): Command {
       'refuse the tokens whose claim has this value; repeat it for several',
       collect,
     )
+    .option('--allow-anonymous', 'accept the tokens of anonymous users')
+    .option('--allow-pending', 'accept the tokens of pending sessions')
+    .option(
+      '--trust-claim <claim>',
+      'a claim that your users cannot edit, although users often can; repeat it for several',
+      collect,
+    )
     .option('--keys-url <url>', 'URL of its JWK Set (default: found by OpenID discovery)')
     .option('--keys <file>', 'a file with a JWK Set, a JWK or PEM, in place of a URL')
     .action((name: string, raw: SetOptions, command: Command) =>

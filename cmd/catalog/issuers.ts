@@ -1,9 +1,9 @@
 /** Actions of the `issuer` commands. */
 import {
-  hasRules,
-  warningsOfIssuer,
+  validateIssuer,
   type ClaimRules,
   type IndexCondition,
+  type IssuerGuard,
 } from '../../api/model/index.ts';
 import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
@@ -22,6 +22,9 @@ export type SetOptions = {
   readonly write?: readonly string[];
   readonly require?: readonly string[];
   readonly refuse?: readonly string[];
+  readonly allowAnonymous?: boolean;
+  readonly allowPending?: boolean;
+  readonly trustClaim?: readonly string[];
   readonly keysUrl?: string;
   readonly keys?: string;
 };
@@ -43,6 +46,15 @@ export async function setIssuer(
     readRules('--refuse', options.refuse),
   ];
   const rules = { require: require ?? [], refuse: refuse ?? [] };
+  const { audience: audiences, allowAnonymous = false, allowPending = false } = options;
+  const guard = { allowAnonymous, allowPending, trustedClaims: options.trustClaim ?? [] };
+  // A node of release 0.6.0 would store an unsafe claim.
+  const problem = validateIssuer(
+    { name, audiences, keysUrl: '', read, write, rules },
+    guard.trustedClaims,
+  );
+  if (problem !== undefined) throw new UsageError(escapeControls(problem));
+  const terms = describeTerms({ ...rules, ...guard });
   const { findKeysUrl, readKeySetFile } = await import('./key-file.ts');
   const source =
     options.keys === undefined
@@ -51,17 +63,16 @@ export async function setIssuer(
   onSending('issuers');
   const { keyIds } = await client.signingKeys.setIssuer({
     name,
-    audiences: options.audience,
+    audiences,
     read,
     write,
     require,
     refuse,
+    ...guard,
     ...source,
   });
-  for (const warning of warningsOfIssuer({ name, read, write, rules }))
-    io.writeError(`warning: ${warning}\n`);
   await output.printResult(
-    `users of ${name} may read ${describePrefixes(read)}, and write ${describePrefixes(write)}${hasRules(rules) ? `; ${describeRules(rules)}` : ''}; keys: ${keyIds.join(', ')}`,
+    `users of ${name} may read ${describePrefixes(read)}, and write ${describePrefixes(write)}${terms && `; ${terms}`}; keys: ${keyIds.join(', ')}`,
     { ok: true, name, keyIds },
   );
   return exitCodes.done;
@@ -99,14 +110,19 @@ export async function listIssuers({ client, output, options }: Context): Promise
     for (const { name } of issuers) await output.printResult(name, name);
     return exitCodes.done;
   }
-  const hasColumn = issuers.some(hasRules);
-  const rows = issuers.map(({ name, audiences, read, write, keyIds, keysUrl, require, refuse }) => [
+  const terms = issuers.map((issuer) =>
+    [describeTerms(issuer), issuer.guarded ? '' : 'admits strangers: repeat issuer set']
+      .filter((text) => text !== '')
+      .join(', '),
+  );
+  const hasColumn = terms.some((text) => text !== '');
+  const rows = issuers.map(({ name, audiences, read, write, keyIds, keysUrl }, at) => [
     name,
     audiences.join(', '),
     describePrefixes(read),
     describePrefixes(write),
     `${keyIds.length}${keysUrl && ` from ${keysUrl}`}`,
-    ...(hasColumn ? [describeRules({ require, refuse }) || 'none'] : []),
+    ...(hasColumn ? [terms[at] || 'none'] : []),
   ]);
   await output.printResult(
     formatTable(
@@ -115,7 +131,18 @@ export async function listIssuers({ client, output, options }: Context): Promise
       options,
     ),
     issuers.map(
-      ({ name, audiences, keysUrl, keyIds, createdMs, read, write, require, refuse }) => ({
+      ({
+        name,
+        audiences,
+        keysUrl,
+        keyIds,
+        createdMs,
+        read,
+        write,
+        require,
+        refuse,
+        ...issuer
+      }) => ({
         name,
         audiences,
         keysUrl,
@@ -125,6 +152,10 @@ export async function listIssuers({ client, output, options }: Context): Promise
         write: write.map(toJson),
         ...(require.length > 0 && { require: whereToJson(require) }),
         ...(refuse.length > 0 && { refuse: whereToJson(refuse) }),
+        allowAnonymous: issuer.allowAnonymous,
+        allowPending: issuer.allowPending,
+        trustedClaims: issuer.trustedClaims,
+        guarded: issuer.guarded,
       }),
     ),
   );
@@ -156,11 +187,16 @@ function describePrefixes(prefixes: readonly Uint8Array[]): string {
   return paths.join(', ').replaceAll('%24', '$') || 'nothing';
 }
 
-function describeRules(rules: ClaimRules): string {
-  return (['require', 'refuse'] as const)
-    .filter((kind) => rules[kind].length > 0)
-    .map((kind) => `${kind} ${escapeControls(JSON.stringify(whereToJson(rules[kind])))}`)
-    .join(', ');
+function describeTerms(terms: ClaimRules & IssuerGuard): string {
+  const texts = [
+    ...(['require', 'refuse'] as const)
+      .filter((kind) => terms[kind].length > 0)
+      .map((kind) => `${kind} ${JSON.stringify(whereToJson(terms[kind]))}`),
+    ...(terms.allowAnonymous ? ['allow anonymous'] : []),
+    ...(terms.allowPending ? ['allow pending'] : []),
+    ...terms.trustedClaims.map((claim) => `trust ${claim}`),
+  ];
+  return escapeControls(texts.join(', '));
 }
 
 function toJson(prefix: Uint8Array): unknown {

@@ -1,13 +1,49 @@
-/** Looks up the claims of a provider's token, for an issuer's prefixes (U-6) and its rules (U-9). */
+/** Looks up the claims of a provider's token, for an issuer's prefixes (U-6), its rules (U-9) and its guard (U-10). */
 import {
   valueOfRule,
   type ClaimRules,
   type IndexCondition,
+  type IssuerGuard,
   type KeyPart,
 } from '../../api/model/index.ts';
 import { JsonError, type JsonNode } from '../../api/tagged-json/index.ts';
 
 export type Fields = ReadonlyMap<string, JsonNode>;
+
+const anonymous = {
+  who: 'an anonymous user',
+  setting: 'allowAnonymous',
+  flag: '--allow-anonymous',
+} as const;
+const pending = {
+  who: 'a pending session',
+  setting: 'allowPending',
+  flag: '--allow-pending',
+} as const;
+/** The claims of Supabase, Better Auth, Firebase and Clerk. A template may turn a boolean into a string or a number. */
+const strangers = [
+  { claim: 'is_anonymous', values: ['true', '1'], ...anonymous },
+  { claim: 'isAnonymous', values: ['true', '1'], ...anonymous },
+  { claim: 'firebase.sign_in_provider', values: ['anonymous'], ...anonymous },
+  { claim: 'sts', values: ['pending'], ...pending },
+];
+
+/** Returns what the token calls itself, unless the issuer allows that. `rules` must have admitted the token. */
+export function findStranger(
+  payload: Fields,
+  guard: IssuerGuard,
+  rules: ClaimRules | undefined,
+): { readonly who: string; readonly flag: string } | undefined {
+  return strangers.find(({ claim, values, setting }) => {
+    // An issuer that requires the value would otherwise admit nobody.
+    if (guard[setting] || rules?.require.some(({ field }) => field === claim)) return false;
+    const node = findClaim(payload, claim);
+    if (node === undefined || node === 'unclear') return node === 'unclear';
+    return (node.type === 'array' ? node.items() : [node]).some((item) =>
+      values.includes(item.text.toLowerCase()),
+    );
+  });
+}
 
 /** Returns the claim as a key part. */
 export function findPart(payload: Fields, name: string): KeyPart | undefined {

@@ -3,13 +3,13 @@
  * which key signed a token. Every use checks the expiry and that key, so no change of the catalog has to clear it.
  */
 import { OverloadedError } from '../../api/index.ts';
-import { fillPrefixes, type PublicSigningKey } from '../../api/model/index.ts';
+import { fillPrefixes, splitGuard, type PublicSigningKey } from '../../api/model/index.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { RecentCache } from '../../base/recent-cache.ts';
 import { FairQueue } from '../../base/fair-queue.ts';
 import { defaultDatabaseName, type CatalogReads, type StoredIssuer } from '../../storage/index.ts';
-import { findPart, findRefusedClaim, type Fields } from './claim-lookup.ts';
+import { findPart, findRefusedClaim, findStranger, type Fields } from './claim-lookup.ts';
 import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
 import { isSignedBy } from './signature.ts';
 import { parseClaims, type Claims } from './token-claims.ts';
@@ -192,18 +192,17 @@ export class SignedTokens {
     const { database, issuer } = candidate;
     const secret = this.#deps.catalog().userSecretOf(database);
     if (secret === undefined) return unverified(claims);
-    const refused = issuer?.rules && provider && findRefusedClaim(provider.payload, issuer.rules);
-    // The value is left out, because a user may be able to choose the claim.
+    const refused = issuer && provider && findTermsRefusal(issuer, provider.payload);
     if (refused !== undefined)
-      return {
-        refusal: `the token is not accepted: a rule of its issuer refuses its claim "${refused}". Compare the token with \`kvorum issuer list\``,
-        isFinal: false,
-      };
+      return { refusal: `the token is not accepted: ${refused}`, isFinal: false };
     // A user may have a say in a provider's claims, so only the database's own terms grant anything.
     const [read, write] =
       issuer === undefined || provider === undefined
         ? [claims.read, claims.write]
-        : [fill(issuer.read, provider.payload), fill(issuer.write, provider.payload)];
+        : [
+            fill(splitGuard(issuer.read).read, provider.payload),
+            fill(issuer.write, provider.payload),
+          ];
     const holder = { database, secret, subject, issuer: issuer?.name, read, write };
     const prefixes = new KeyPrefixes(holder, this.#deps.state);
     const basis = { secret, ...candidate };
@@ -276,6 +275,19 @@ export class SignedTokens {
   #numberOf(name: string): number | undefined {
     return name === defaultDatabaseName ? 0 : this.#deps.catalog().findByName(name)?.number;
   }
+}
+
+/** The claim's value is left out, because a user may be able to choose it. */
+function findTermsRefusal({ read, rules }: StoredIssuer, payload: Fields): string | undefined {
+  const claim = rules && findRefusedClaim(payload, rules);
+  if (claim !== undefined)
+    return `a rule of its issuer refuses its claim "${claim}". Compare the token with \`kvorum issuer list\``;
+  const { guard } = splitGuard(read);
+  const stranger = guard && findStranger(payload, guard, rules);
+  return (
+    stranger &&
+    `it is that of ${stranger.who}. To admit such tokens, repeat \`kvorum issuer set\` with ${stranger.flag}`
+  );
 }
 
 function fill(prefixes: readonly Uint8Array[], payload: Fields): Uint8Array[] {

@@ -126,13 +126,18 @@ test.each(lines)('the line for %s admits its users, and nobody else', async (nam
   expect((await kvorum('issuer', 'remove', issuer)).code).toBe(0);
 });
 
-test('the command lists rules, keeps them unless told otherwise, and warns of a claim that users edit', async () => {
+test('the command lists rules, keeps them unless told otherwise, and refuses a claim that users edit', async () => {
   issuer = `${origin}/other`;
   const set = (...more) =>
     kvorum('issuer', 'set', issuer, '--audience=app', '--read=products', ...more);
-  expect(await set('--require=a=1,b=null', '--refuse=user_metadata.c=x')).toMatchObject({
-    code: 0,
+  const rules = ['--require=a=1,b=null', '--refuse=user_metadata.c=x'];
+  expect(await set(...rules)).toMatchObject({
+    code: 2,
     stderr: expect.stringContaining('users can edit the claim "user_metadata.c"'),
+  });
+  expect(await set(...rules, '--trust-claim=user_metadata.c')).toMatchObject({
+    code: 0,
+    stderr: '',
   });
   expect((await kvorum('issuer', 'list')).stdout).toContain('require {"a":1,"b":null}, refuse');
   expect(JSON.parse((await kvorum('issuer', 'list', '--output=json')).stdout)).toMatchObject([
@@ -143,4 +148,10 @@ test('the command lists rules, keeps them unless told otherwise, and warns of a 
   expect(await statusOf({ aud: 'app' })).toBe(401);
   expect((await set('--require={}')).code).toBe(0);
   expect(await statusOf({ aud: 'app' })).toBe(200);
+  const strangers = [{ is_anonymous: true }, { sts: 'pending' }];
+  const statuses = () => Promise.all(strangers.map((each) => statusOf({ aud: 'app', ...each })));
+  expect(await statuses()).toEqual([401, 401]);
+  expect((await set('--allow-anonymous')).code).toBe(0);
+  expect(await statuses()).toEqual([200, 401]);
+  expect((await kvorum('issuer', 'list')).stdout).toMatch(/products\/ .* allow anonymous/);
 });

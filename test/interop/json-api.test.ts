@@ -125,6 +125,18 @@ test('a response reports a duplicate, and a list that misses an index', async ()
   expect(await statusOf('GET list?start=missed/x')).toBe(200);
 });
 
+test('an issuer needs to trust a claim that users can often edit', async () => {
+  const keys = { kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) };
+  const issuer = { name: 'id', audiences: ['app'], read: [['$custom:team']], keys };
+  expect(await statusOf('POST issuers', issuer)).toBe(400);
+  const guard = { trustedClaims: ['custom:team'], allowPending: true };
+  expect(await statusOf('POST issuers', { ...issuer, ...guard })).toBe(200);
+  expect((await bodyOf('GET issuers')).issuers).toMatchObject([
+    { read: [expect.anything()], guarded: true, allowAnonymous: false, ...guard },
+  ]);
+  await call('DELETE issuers?name=id');
+});
+
 test("a blob's header is refused as a value", async () => {
   const value = { blob: 2, bytes: 100_000 };
   const { status, body } = await call('PUT keys/header', value);

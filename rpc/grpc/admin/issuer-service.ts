@@ -10,8 +10,10 @@ import {
   hasRules,
   issuersMax,
   canonicalRules,
+  splitGuard,
   validateIssuer,
   validateKeysUrl,
+  withGuard,
   type Issuer,
 } from '../../../api/model/index.ts';
 import { whereToJson } from '../../../api/tagged-json/index.ts';
@@ -47,13 +49,17 @@ export class IssuerService {
 
   setIssuer(request: wire.SetIssuerRequest): Action<Promise<wire.ISetIssuerResponse>> {
     const { name, keysUrl: givenUrl, read, write } = request;
+    const { allowAnonymous, allowPending, trustedClaims } = request;
     const { audiences } = request.rules ?? request;
     const rules = request.rules && canonicalRules(request.rules);
     requireValid(
       rules === undefined || request.audiences.length === 0,
       'With rules, give the audiences only in "rules": an older node would ignore the rules.',
     );
-    const problem = validateIssuer({ name, audiences, keysUrl: givenUrl, read, write, rules });
+    const problem = validateIssuer(
+      { name, audiences, keysUrl: givenUrl, read, write, rules },
+      trustedClaims,
+    );
     requireValid(problem === undefined, problem ?? '');
     requireValid(
       givenUrl === '' || request.keys === '',
@@ -69,6 +75,9 @@ export class IssuerService {
         read: read.map(encodeKeyPath),
         write: write.map(encodeKeyPath),
         ...(rules && { require: whereToJson(rules.require), refuse: whereToJson(rules.refuse) }),
+        ...(allowAnonymous && { allowAnonymous }),
+        ...(allowPending && { allowPending }),
+        ...(trustedClaims.length > 0 && { trustedClaims }),
       }),
       run: async (deadline, grant) => {
         await authorizeKeyCall(grant, deadline, this.#deps);
@@ -87,7 +96,14 @@ export class IssuerService {
         grant.recheck();
         // Empty rules that remove nothing need no new cluster version.
         const stated = hadRules || hasRules(rules) ? rules : undefined;
-        const trust = { audiences, keysUrl, keys, read, write, rules: stated };
+        const trust = {
+          audiences,
+          keysUrl,
+          keys,
+          read: withGuard(read, request),
+          write,
+          rules: stated,
+        };
         const action = {
           kind: 'set',
           trust,
@@ -167,11 +183,12 @@ function toWireIssuer({
   audiences,
   keysUrl,
   keys,
-  read,
+  read: stored,
   write,
   rules,
   createdAt,
 }: StoredIssuer): wire.IIssuer {
+  const { read, guard } = splitGuard(stored);
   return {
     name,
     audiences,
@@ -181,6 +198,8 @@ function toWireIssuer({
     read,
     write,
     ...rules,
+    ...guard,
+    guarded: guard !== undefined,
     createdMs: createdAt,
   };
 }

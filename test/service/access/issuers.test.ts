@@ -6,8 +6,9 @@ import {
   encodeKey,
   encodeWhere,
   fillPrefixes,
+  splitGuard,
   validateIssuer,
-  warningsOfIssuer,
+  withGuard,
 } from '../../../api/model/index.ts';
 import { readKeySet } from '../../../rpc/index.ts';
 import { IssuerKeys, keyRefreshMs } from '../../../service/access/issuer-keys.ts';
@@ -250,6 +251,7 @@ test('bad tokens cause few fetches, and a provider that hangs or fails delays no
 test.each([
   [{ audiences: [] }, 'audiences'],
   [{ name: ' a' }, '"iss"'],
+  [{ name: 'https://login.microsoftonline.com/common/v2.0' }, 'many tenants'],
   [{ read: [], write: [] }, 'needs a prefix'],
   ...['$', '${sub}', 'user_$sub'].map((part) => [{ read: [encodeKey([part])] }, 'a whole part']),
   [{ read: [encodeKey(Array(5).fill('$sub'))] }, '4 claims'],
@@ -393,13 +395,60 @@ test.each([
   ['$nickname', {}, 1],
   ['$email', { email_verified: false }, 1],
   ['$sub', { 'unsafe_metadata.admin': true }, 1],
+  ['$email', { email_verified: 'false' }, 1],
   ['$email', { email_verified: true }, 0],
   ['$app_metadata.name', {}, 0],
   ['$$name', {}, 0],
-])('%s with the rules %j has %i warnings', (part, require, count) => {
-  const prefixes = [encodeKey([part])];
-  const issuer = { name, read: prefixes, write: prefixes, rules: rulesOf(require) };
-  expect(warningsOfIssuer(issuer)).toHaveLength(count);
+])('%s with the rules %j has %i unsafe claims (U-10)', (part, require, count) => {
+  const issuer = { ...trust, name, write: [encodeKey([part])], rules: rulesOf(require) };
+  const refusal = count === 0 ? undefined : expect.stringContaining('--trust-claim');
+  expect([validateIssuer(issuer), validateIssuer(issuer, ['other'])]).toEqual([refusal, refusal]);
+  expect(
+    validateIssuer(issuer, [part.replace(/^\$+/, ''), ...Object.keys(require)]),
+  ).toBeUndefined();
+});
+
+const guarded = (guard?) =>
+  withGuard(own, { allowAnonymous: false, allowPending: false, trustedClaims: [], ...guard });
+
+test.each([
+  [{ is_anonymous: true }, 'anonymous'],
+  [{ is_anonymous: 'true' }, 'anonymous'],
+  [{ isAnonymous: 1 }, 'anonymous'],
+  [{ firebase: { sign_in_provider: 'anonymous' } }, 'anonymous'],
+  [{ sts: 'pending' }, 'pending'],
+  [{ sts: ['pending'] }, 'pending'],
+  [{ is_anonymous: false, isAnonymous: null, sts: 'active' }, undefined],
+  [{ is_anonymous: 'false', sts: 5, user_metadata: { is_anonymous: true } }, undefined],
+])('a token with %j needs the allowance: %s (U-10)', async (claims, needed) => {
+  const missing = async (prefixes) =>
+    (await setUp({ read: prefixes }).tokens.verify(sign(claims))).refusal?.split('--allow-')[1];
+  const [anonymous, pending] = [needed === 'anonymous', needed === 'pending'];
+  expect([
+    await missing(guarded()),
+    await missing(guarded({ allowAnonymous: !anonymous, allowPending: !pending })),
+    await missing(guarded({ allowAnonymous: anonymous, allowPending: pending })),
+    // As release 0.6.0 has stored it.
+    await missing(own),
+  ]).toEqual([needed, needed, undefined, undefined]);
+});
+
+test('a guard ends the known token of an anonymous user, unless a rule requires the claim', async () => {
+  const { set, tokens } = setUp();
+  const token = sign({ is_anonymous: true });
+  const access = await tokens.verify(token);
+  expect([set(1, { read: guarded() }), tokens.refusalOf(access)]).toEqual(['done', refused]);
+  expect(await tokens.verify(token)).toHaveProperty('refusal');
+  set(1, { read: guarded(), rules: rulesOf({ is_anonymous: true }) });
+  expect(await tokens.verify(token)).toMatchObject({ database: 1 });
+});
+
+test('the stored form of a guard never changes, and opens no prefix on an older node', () => {
+  const guard = { allowAnonymous: true, allowPending: false, trustedClaims: ['a', 'b'] };
+  const stored = [...own, Uint8Array.fromHex('0224002726026100026200')];
+  expect(guarded({ ...guard, trustedClaims: ['b', 'a', 'b'] })).toEqual(stored);
+  expect(splitGuard(stored)).toEqual({ read: own, guard });
+  expect(fillPrefixes(stored, (claim) => ({ sub: 'ada', a: 'a' })[claim])).toHaveLength(1);
 });
 
 /** Each takes about 150 bytes. */

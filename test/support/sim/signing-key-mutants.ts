@@ -9,6 +9,12 @@ const mutants: readonly Omit<SimMutant, 'seedsMax'>[] = [
     replace: `retiring(requestId)`,
   },
   {
+    rule: 'U-10: an issuer is stored without its guard',
+    file: 'rpc/grpc/admin/issuer-service',
+    find: `withGuard(read, request)`,
+    replace: `read`,
+  },
+  {
     rule: 'U-2: a late retry brings back a removed signing key',
     file: 'storage/kv/catalog/key-rings',
     find: `if (isRetired(ring, requestId))`,

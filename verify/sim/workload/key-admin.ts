@@ -13,6 +13,8 @@ import { callMethod, ignoreCallError } from './single-call.ts';
 const { AddSigningKey, ListSigningKeys, RemoveSigningKey, SetIssuer, ListIssuers, RemoveIssuer } =
   signingKeyMethods;
 const ids = ['a', 'b', 'c'];
+/** The issuer whose guard has an exception (U-10). */
+const anonymousName = 'b';
 /** Fewer than the requests that a database remembers. */
 const changesMax = 90;
 const restMsMax = 500;
@@ -90,7 +92,13 @@ export class KeyAdmin implements User {
         : this.#call(RemoveSigningKey, request));
     const require = name === this.#ruledName ? encodeWhere({ [name]: true }) : undefined;
     const read = [encodeKey(['$sub'])];
-    const terms = toIssuerRequest({ audiences: ['app'], keys: publicKey, read, require });
+    const terms = toIssuerRequest({
+      audiences: ['app'],
+      keys: publicKey,
+      read,
+      require,
+      allowAnonymous: name === anonymousName,
+    });
     return await (isAdded
       ? this.#call(SetIssuer, { name, requestId, ...terms })
       : this.#call(RemoveIssuer, { name, requestId }));
@@ -98,8 +106,14 @@ export class KeyAdmin implements User {
 
   async #list(): Promise<readonly string[]> {
     return this.#hasIssuers
-      ? (await this.#call(ListIssuers, {})).issuers.map(({ name, require }) =>
-          name === this.#ruledName && require.length === 0 ? `${name} without its rule` : name,
+      ? (await this.#call(ListIssuers, {})).issuers.map(
+          ({ name, require, guarded, allowAnonymous }) => {
+            if (!guarded || allowAnonymous !== (name === anonymousName))
+              return `${name} without its guard`;
+            return name === this.#ruledName && require.length === 0
+              ? `${name} without its rule`
+              : name;
+          },
         )
       : (await this.#call(ListSigningKeys, {})).keys.map(({ id }) => id);
   }

@@ -77,9 +77,11 @@ test('adds an issuer by discovery, edits its rules, and removes it', async () =>
   await page.getByText('Require: write field=value').waitFor();
   await field('Require').fill('sts=active\nclient_id=null');
   await field('Refuse').fill('is_anonymous=true');
+  await press('Save');
+  await page.getByText('users can edit the claim "user_metadata.team"').waitFor();
+  await field('Trusted claims').fill('user_metadata.team');
   await expectAccessible(page);
   await save();
-  await page.getByText('users can edit the claim "user_metadata.team"').waitFor();
   await page.getByText(`1 key, fetched from ${origin}/jwks`).waitFor();
   await expectAccessible(page);
   const all = [{ sts: 'active' }, { sts: 'pending' }, { sts: 'active', is_anonymous: true }];
@@ -94,9 +96,10 @@ test('adds an issuer by discovery, edits its rules, and removes it', async () =>
   }
   await press(`Edit ${origin}`);
   for (const label of ['Require', 'Refuse']) await field(label).fill('');
+  await field('Admit pending sessions').check();
   await save();
-  await page.getByText('everyone with a token is admitted').waitFor();
-  expect(await statusOf({ sts: 'pending' })).toBe(200);
+  await page.getByText('Also admits').waitFor();
+  expect(await Promise.all(all.map(statusOf))).toEqual([200, 200, 401]);
   await press(`Remove ${origin}`);
   await press('Remove issuer');
   await page.getByText('trusts no issuer').waitFor();

@@ -2,7 +2,7 @@
 import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
-import { valueOfRule, warningsOfIssuer, type IndexCondition } from '../../../../api/model/index.ts';
+import { findUnsafeClaims, valueOfRule, type IndexCondition } from '../../../../api/model/index.ts';
 import { parseWhere, whereToJson } from '../../../../api/tagged-json/index.ts';
 import { reasonOf } from '../../../../base/errors.ts';
 import { SigningKeyClient } from '../../../../client/core/index.ts';
@@ -11,6 +11,9 @@ import { pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { readBody } from '../input.ts';
 import type { Issuer } from './types.ts';
+
+const unguarded =
+  'An older release has stored this issuer, so it admits anonymous users and pending sessions unless a rule refuses them. Edit and save the issuer.';
 
 const trimmed = v.pipe(v.string(), v.trim());
 const lines = v.pipe(
@@ -24,6 +27,9 @@ const setBody = v.object({
   write: lines,
   require: lines,
   refuse: lines,
+  trustedClaims: lines,
+  allowAnonymous: v.boolean(),
+  allowPending: v.boolean(),
   keysUrl: trimmed,
   keys: trimmed,
   createdMs: v.optional(v.number()),
@@ -83,6 +89,7 @@ function describeIssuer(
 ): Issuer {
   const { name, audiences, keysUrl, keys, keyIds, read, write, require, refuse, createdMs } =
     issuer;
+  const { allowAnonymous, allowPending, trustedClaims, guarded } = issuer;
   return {
     name,
     audiences,
@@ -93,7 +100,12 @@ function describeIssuer(
     write: write.map(describePrefix),
     require: require.map(describeRule),
     refuse: refuse.map(describeRule),
-    warnings: warningsOfIssuer({ name, read, write, rules: { require, refuse } }),
+    allowAnonymous,
+    allowPending,
+    trustedClaims,
+    warnings: guarded
+      ? []
+      : [unguarded, ...findUnsafeClaims({ read, write, rules: { require, refuse } }, [])],
     createdMs,
   };
 }

@@ -6,9 +6,11 @@
 
 /** Each list has one item for each line of its field. Prefixes and rules are written as on the command line. */
 export type IssuerSettings = Readonly<
-  Record<'audiences' | 'read' | 'write' | 'require' | 'refuse', readonly string[]>
+  Record<'audiences' | 'read' | 'write' | 'require' | 'refuse' | 'trustedClaims', readonly string[]>
 > & {
   readonly name: string;
+  readonly allowAnonymous: boolean;
+  readonly allowPending: boolean;
   /** At most one of these two is not empty. Without either, the node finds the URL. */
   readonly keysUrl: string;
   readonly keys: string;
@@ -16,6 +18,7 @@ export type IssuerSettings = Readonly<
 
 export type Issuer = IssuerSettings & {
   readonly keyCount: number;
+  /** Only an issuer that an older release has stored has any. */
   readonly warnings: readonly string[];
   /** Differs after any change of the settings. */
   readonly createdMs: number;

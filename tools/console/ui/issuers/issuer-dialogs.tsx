@@ -15,6 +15,9 @@ const blank: IssuerSettings = {
   write: ['users/$sub/'],
   require: [],
   refuse: [],
+  trustedClaims: [],
+  allowAnonymous: false,
+  allowPending: false,
   keysUrl: '',
   keys: '',
 };
@@ -22,8 +25,14 @@ const blank: IssuerSettings = {
 const lists = [
   ['read', 'May read', 'A prefix on each line. $sub stands for the claim "sub".'],
   ['write', 'May write', 'Writing does not imply reading.'],
-  ['require', 'Require', 'A rule on each line, such as sts=active. null means absent.'],
-  ['refuse', 'Refuse', 'Tokens that match, such as is_anonymous=true.'],
+  ['require', 'Require', 'A rule on each line, such as aal=aal2. null means absent.'],
+  ['refuse', 'Refuse', 'Tokens that match, such as email_verified=false.'],
+  ['trustedClaims', 'Trusted claims', 'Claims like custom:tenant, if your users cannot edit them.'],
+] as const;
+
+const allowances = [
+  ['allowAnonymous', 'Admit anonymous users'],
+  ['allowPending', 'Admit pending sessions'],
 ] as const;
 
 export function IssuerDialog({
@@ -102,6 +111,16 @@ export function IssuerDialog({
           />
         )}
       </div>
+      {allowances.map(([setting, label]) => (
+        <label key={setting} className="row">
+          <input
+            type="checkbox"
+            checked={draft[setting]}
+            onChange={(event) => change({ [setting]: event.target.checked })}
+          />
+          {label}
+        </label>
+      ))}
     </FormDialog>
   );
 }

@@ -6,7 +6,7 @@ import { navigate } from 'wouter/use-browser-location';
 import type { Issuer } from '../../server/issuers/types.ts';
 import { withQuery } from '../api/index.ts';
 import { Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
-import { Notice, PageHeader, plural, sentence } from '../components/index.ts';
+import { Notice, PageHeader, plural } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { Visible } from '../data/text.tsx';
 import { useView } from '../data/view.ts';
@@ -73,12 +73,18 @@ type CardProps = { issuer: Issuer; onEdit: () => void; onRemove: () => void };
 
 function IssuerCard({ issuer, onEdit, onRemove }: CardProps): ReactNode {
   const { name, audiences, read, write, require, refuse, keysUrl, keyCount, warnings } = issuer;
+  const admitted = [
+    issuer.allowAnonymous && 'anonymous users',
+    issuer.allowPending && 'pending sessions',
+  ];
   const lists = {
     Audiences: [audiences, ''],
     'May read': [read, 'nothing'],
     'May write': [write, 'nothing'],
-    Requires: [require, refuse.length === 0 ? 'nothing, so everyone with a token is admitted' : ''],
+    Requires: [require, ''],
     Refuses: [refuse, ''],
+    'Trusted claims': [issuer.trustedClaims, ''],
+    'Also admits': [[], admitted.filter((text) => text !== false).join(' and ')],
   } as const;
   const actions = (
     <>
@@ -94,7 +100,7 @@ function IssuerCard({ issuer, onEdit, onRemove }: CardProps): ReactNode {
     <Card title={name} actions={actions}>
       {warnings.map((warning) => (
         <Notice key={warning} tone="warning">
-          {sentence(warning)}
+          {warning}
         </Notice>
       ))}
       <dl className="issuer-terms">
