@@ -11,7 +11,9 @@ test(
   { timeout: 300_000 },
   async () => {
     const { program } = await loadReleasedBuild('0.6.0');
-    await using cluster = await TestCluster.start(3, { program });
+    await using cluster = await TestCluster.prepare(3);
+    for (const node of cluster.nodes) node.start([], { program });
+    await cluster.waitForLeader(60_000);
     const key = makeKey('key');
     writeFileSync(join(cluster.directory, 'key.json'), key.stored.publicKey);
     const run = async (line, options = {}) => {
@@ -36,7 +38,7 @@ test(
     expect(await run(set, { program })).toMatch(/^0 /);
 
     await cluster.node('n1').kill();
-    cluster.node('n1').start([], { program: undefined });
+    cluster.node('n1').start();
     await expect.poll(() => statusOf('n1', anonymous), { timeout: 60_000 }).toBe(200);
     expect(await run('doctor')).toMatch(/critical.*has stored the issuer id/is);
     expect(await run('issuer list')).toContain('admits strangers');

@@ -143,6 +143,8 @@ export const readRoutes = {
       entries,
       cursor: output.nullable(output.text),
       readVersionstamp: output.hex,
+      // Always absent, but programs that were generated from the schema name it.
+      warning: output.optional(output.text),
     }),
     result(page) {
       requireValid(!page.warning, page.warning ?? '');

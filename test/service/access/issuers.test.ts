@@ -401,8 +401,8 @@ test.each([
   ['$$name', {}, 0],
 ])('%s with the rules %j has %i unsafe claims (U-10)', (part, require, count) => {
   const issuer = { ...trust, name, write: [encodeKey([part])], rules: rulesOf(require) };
-  const refusal = count === 0 ? undefined : expect.stringContaining('--trust-claim');
-  expect([validateIssuer(issuer), validateIssuer(issuer, ['other'])]).toEqual([refusal, refusal]);
+  for (const trusted of [[], ['other']])
+    expect(validateIssuer(issuer, trusted)?.match(/--trust-claim/g) ?? []).toHaveLength(count);
   expect(
     validateIssuer(issuer, [part.replace(/^\$+/, ''), ...Object.keys(require)]),
   ).toBeUndefined();
