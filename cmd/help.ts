@@ -98,7 +98,7 @@ export const issuerHelp = `
 A user's token from the provider then opens the given prefixes. In a prefix, a part such as $sub stands for the claim of
 that name; put the prefix in single quotes. The nodes fetch the keys, so set needs an admin token unless you give --keys.
 
-Everyone who can get a token is admitted, unless --require or --refuse keeps them out. Their values are written as in
+Anonymous users and pending sessions are refused. --require and --refuse keep out other tokens, with values as in
 "index create --where". set replaces all settings, but drops rules only if you give others, or --require '{}'.
 
 Examples:

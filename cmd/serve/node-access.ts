@@ -17,6 +17,7 @@ import {
   findLogTimeAhead,
   findOpenPorts,
   findStaleKeys,
+  findUnguardedIssuers,
   findUnusable,
   logWarnings,
 } from './node-warnings.ts';
@@ -145,6 +146,7 @@ export function startAccess(
       ...findCrowding(parts.refusesLargestDatabase()),
       ...findFailedIndexes(parts.stores.stateMachine.indexes.failedCount),
       ...findStaleKeys(issuerKeys.failures),
+      ...findUnguardedIssuers(reads().allIssuers()),
       ...findLogTimeAhead(gateway.state.now - parts.tokenTime()),
       ...findOutdatedAddresses(config, listed),
     ];

@@ -3,6 +3,7 @@ import type { IssuerKeys } from '../../service/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
+import { splitGuard, type Issuer } from '../../api/model/index.ts';
 import type { UnusableCredentials } from '../config/credential-files.ts';
 import { formatAddress, isBeyondLoopback } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
@@ -84,6 +85,14 @@ export function findStaleKeys(failures: IssuerKeys['failures']): NodeWarning[] {
   const others = failures.length > 1 ? ` and of ${failures.length - 1} more` : '';
   const message = `the keys of the issuer ${first.issuer.name}${others} cannot be refreshed, so tokens of a new key will be refused. ${first.reason}`;
   return [{ code: 'ISSUER_UNREACHABLE', message }];
+}
+
+export function findUnguardedIssuers(issuers: readonly Issuer[]): NodeWarning[] {
+  const [first, ...rest] = issuers.filter(({ read }) => splitGuard(read).guard === undefined);
+  if (first === undefined) return [];
+  const others = rest.length > 0 ? ` and ${rest.length} more` : '';
+  const message = `an older release has stored the issuer ${first.name}${others}, so anonymous users and edited claims may be admitted. Repeat kvorum issuer set for each issuer that kvorum issuer list marks`;
+  return [{ code: 'ISSUER_ADMITS_STRANGERS', message }];
 }
 
 export function findLogTimeAhead(aheadMs: number): NodeWarning[] {

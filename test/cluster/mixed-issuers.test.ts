@@ -91,7 +91,9 @@ test('no older node, command, move or restore drops a rule', { timeout: 300_000 
   await upgrade('g2');
   await cluster.move('shop', 'g2');
   expect(await statusesAt('g2')).toEqual([200, 401]);
-  expect(await call('g1', shop.token, 'issuers', { ...terms, require: {} })).toMatchObject({
+  expect(
+    await call('g1', shop.token, 'issuers', { ...terms, require: {}, allowPending: true }),
+  ).toMatchObject({
     status: 200,
   });
   expect(await statusesAt('g2')).toEqual([200, 200]);

@@ -44,6 +44,14 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
     },
   ],
   [
+    'ISSUER_ADMITS_STRANGERS',
+    {
+      severity: 'critical',
+      command: 'kvorum issuer list --db DATABASE',
+      runbook: 'an-issuer-admits-strangers',
+    },
+  ],
+  [
     'ISSUER_UNREACHABLE',
     { severity: 'warning', command: null, runbook: 'an-issuer-is-unreachable' },
   ],
