@@ -6,7 +6,7 @@ import { planEnqueue } from './internal/enqueue.ts';
 import type { PlannedEnqueue } from './internal/enqueue.ts';
 import { checkCount, planExpiry } from './internal/expiry.ts';
 import { checkArguments } from './internal/signatures.ts';
-import { checkExpiryName, isAbsent, type Scope } from './internal/arguments.ts';
+import { checkExpiry, isAbsent, type Scope } from './internal/arguments.ts';
 import { KvU64 } from './kv-u64.ts';
 import { rangeOf } from './list-iterator.ts';
 import type {
@@ -72,7 +72,7 @@ export class AtomicOperation {
     for (const mutation of mutations) {
       // Deno's own errors come first.
       const planned = planMutation(this.#codec, mutation);
-      if (mutation.type === 'set') checkExpiryName('atomic.mutate', mutation, this.#scope);
+      if (mutation.type === 'set') checkExpiry('atomic.mutate', mutation);
       this.#mutations.push(planned);
     }
     return this;

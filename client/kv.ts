@@ -319,8 +319,7 @@ export class Kv {
    * Runs `callback` as a strictly serializable transaction, and returns its result. If another commit changes what the
    * callback has read, it runs again, so it should have no effects except through `tx`. If it throws, nothing is written.
    *
-   * @throws TypeError if the callback changes through this `Kv` what it has read through `tx`. With `strict`, also if it
-   * reads or writes anything through this `Kv`, or writes and returns without awaiting a read.
+   * @throws TypeError if the callback reads or writes through this `Kv`, or writes and returns without awaiting a read.
    * @throws KvorumCallError with the code `TRANSACTION_CONFLICT` if conflicts last until the timeout. Nothing was written.
    * @throws OutcomeUnknownError if the commit may or may not have been applied. The callback does not run again.
    */
@@ -413,7 +412,7 @@ export class Kv {
     if (this.#calls.isClosed) throw new Error('Queue already closed');
     // Every message of the queue would fail, and become a dead letter.
     if (typeof handler !== 'function') throw badArgument('The handler must be a function', handler);
-    checkArguments('kv.listenQueue', arguments, { ...this.#scope, topic: options.topic });
+    checkArguments('kv.listenQueue', arguments, this.#scope);
     const calls = this.#calls;
     const end = calls.link(options.signal);
     try {
@@ -439,7 +438,7 @@ export class Kv {
       begin: (...delivery) => this.#acknowledging(calls, ...delivery),
     });
     const args = [given, ...Array.from<unknown>(arguments).slice(1)];
-    checkArguments('kv.queue', args, { ...this.#scope, topic: given.topic });
+    checkArguments('kv.queue', args, this.#scope);
     return queue;
   }
 
@@ -633,8 +632,8 @@ export class Kv {
       : this.#calls.sender.writes?.add(mutation, options !== undefined);
     if (batched !== undefined) {
       const { versionstamps, position } = batched;
-      const callers = this.#calls.callbacks.callers();
-      if (callers) this.#calls.callbacks.onWrite(callers, [mutation], versionstamps);
+      const suspects = this.#calls.callbacks.suspects();
+      if (suspects) this.#calls.callbacks.onWrite(suspects, [mutation], versionstamps);
       const result = versionstamps.then((all): KvCommitResult => {
         const versionstamp = all[position] ?? '';
         if (typeof versionstamp !== 'string') throw versionstamp;
@@ -655,7 +654,7 @@ export class Kv {
       returnValues ? { returnsValues: true, ...write } : write,
       options,
     );
-    callbacks.onWrite(callbacks.callers(), write.mutations, outcome);
+    callbacks.onWrite(callbacks.suspects(), write.mutations, outcome);
     return toCommitResult(this.#codec, await outcome, returnValues);
   }
 }

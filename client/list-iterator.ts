@@ -192,7 +192,7 @@ export function copySelector(selector: KvListSelector): CopiedSelector {
     );
   }
   return mapBounds(selector, (key) => {
-    // Deno takes any iterable, even a string. `checkArguments` reports that.
+    // Deno takes any iterable, even a string. Only Deno's API gets here with one.
     if (!(Symbol.iterator in toObject(key))) checkKey(key);
     return [...key];
   });

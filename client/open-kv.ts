@@ -7,7 +7,6 @@ import { grpcCodes } from '../base/error-codes.ts';
 import { codeOf } from '../base/errors.ts';
 import { isError } from '../base/realms.ts';
 import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
-import { report } from './internal/arguments.ts';
 import { Calls, type CallsDeps } from './internal/calls.ts';
 import type { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
@@ -74,6 +73,8 @@ type ConnectDeps = {
 /** A client that has reached a node. */
 type Opened = { readonly client: KvClient; readonly options: OpenKvOptions; readonly spans: Spans };
 
+type Open = (deps: ConnectDeps) => Promise<Opened>;
+
 type OpenUrlOptions = {
   readonly token: string | undefined;
   /** Reads an environment variable. Returns undefined, without a prompt, if that is not permitted. */
@@ -92,6 +93,9 @@ class NotGrpcError extends TypeError {
     );
   }
 }
+
+/** The URL serves KV Connect, but not for a Kvorum cluster. */
+export class OtherServerError extends TypeError {}
 
 /**
  * Opens a database. Given node addresses or URLs, it connects to their cluster: one is enough, also for failover.
@@ -126,7 +130,7 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   if ('path' in options)
     return await deps.hold.until(openDirectory(options, args[0] === memoryPath, deps));
   try {
-    return toKv(await deps.hold.until(openCluster(options, deps)), deps);
+    return await openNow(options, deps, (own) => openCluster(options, own));
   } catch (error) {
     let lazy: Kv | undefined;
     const value = (): Kv => (lazy ??= openLazily(options));
@@ -165,31 +169,53 @@ export async function openPatiently(
 
 /** An embedded database has no `cluster` to wait for. */
 function newDeps(cluster?: OpenKvOptions, token = cluster?.token): ConnectDeps {
-  const { timeoutMs = timeoutMsDefault, strict, followUser } = cluster ?? {};
+  const { timeoutMs = timeoutMsDefault } = cluster ?? {};
   const clock = new ClientClock();
   const connection = new Connection(clock);
   if (cluster) connection.warning = new OutageWarning(cluster, clock);
-  const onOtherUser = (problem: string): void => report(problem, { strict });
-  const user = new CurrentUser(token, { clock, connection, timeoutMs, followUser, onOtherUser });
+  const user = new CurrentUser(token, { clock, connection, timeoutMs });
   return { hold: new ProcessHold(), connection, user, tokens: user.tokens };
 }
 
-function openLazily(options: ClusterTarget, deps: ConnectDeps = newDeps(options)): Kv {
+/** Checks the cluster and the first user's token. A later user's client opens at that user's first call (U-8). */
+async function openNow(options: OpenKvOptions, given: ConnectDeps, open: Open): Promise<Kv> {
+  const { hold, user, tokens } = given;
+  if (tokens === undefined) return toKv(await hold.until(open(given)), given);
+  const deps = { ...given, seen: newSeen(options) };
+  const first = await hold.until(open(deps)).catch((error: unknown) => {
+    // The function's cache may have had the expired token of a former user.
+    if (user.tokens === tokens || user.view.state !== 'signed-in') throw error;
+  });
+  if (first && user.tokens === tokens) return openLazily(options, deps, open, first);
+  first?.client.close();
+  return openLazily(options, deps, open);
+}
+
+function newSeen({ monotonic = true }: OpenKvOptions): SeenCommits {
+  return new SeenCommits(new ClientClock(), monotonic);
+}
+
+/** Gives each user a client of their own. `first` is that of the present user, if it is open. */
+function openLazily(
+  options: ClusterTarget,
+  deps: ConnectDeps = newDeps(options),
+  open: Open = (own) => openCluster(options, own),
+  first?: Opened,
+): Kv {
   requireSockets();
   const { endpoints, database, timeoutMs = timeoutMsDefault } = options;
   // Waiting calls repeat the opening. An endless one would outlast them, and `close`.
   const openMs = isUnlimited(timeoutMs) ? timeoutMsDefault : timeoutMs;
   const clock = new ClientClock();
-  const spans = new Spans(endpoints[0], database);
-  const seen = new SeenCommits(clock, options.monotonic ?? true);
+  const spans = first?.spans ?? new Spans(endpoints[0], database);
+  const { seen = newSeen(options) } = deps;
   const reopen = (): Calls => {
     const own = { ...deps, tokens: deps.user.tokens, seen };
-    const open = async (): Promise<KvClient> =>
-      (await openCluster(options, { ...own, openMs })).client;
-    const client = lazyClient({ ...own, open, clock, timeoutMs });
+    const openClient = async (): Promise<KvClient> => (await open({ ...own, openMs })).client;
+    const client = lazyClient({ ...own, open: openClient, clock, timeoutMs });
     return toCalls({ client, options, spans }, { ...own, reopen });
   };
-  return tracedKv(reopen(), spans);
+  return tracedKv(first ? toCalls(first, { ...deps, reopen }) : reopen(), spans);
 }
 
 function toKv(opened: Opened, deps: ConnectDeps): Kv {
@@ -201,7 +227,7 @@ function toCalls(opened: Opened, deps: ConnectDeps & Pick<CallsDeps, 'reopen'>):
   const { timeoutMs = timeoutMsDefault } = options;
   const clock = new ClientClock();
   const all = { client, clock, ...nativeRuntime, ...deps };
-  const calls = new Calls({ ...options, timeoutMs }, all);
+  const calls = new Calls({ timeoutMs }, all);
   adopt(calls.reads, spans);
   return calls;
 }
@@ -224,8 +250,6 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const mayLeaveToDeno = token === denoToken && given.database === undefined;
   const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
   const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
-  if (given.followUser === true)
-    throw new TypeError("Deno.openKv cannot use followUser; import openKv from 'kvorum'");
   const deps = newDeps({ timeoutMs, ...given, endpoints: [url] }, token);
   const { hold, tokens } = deps;
   const wanted = {
@@ -249,8 +273,8 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     ...(token !== undefined && { token }),
   };
   try {
-    const opening = followRoute(route, claims, { ...deps, openMs: timeoutMsDefault });
-    return toKv(await hold.until(opening), deps);
+    const open: Open = (own) => followRoute(route, claims, { ...own, openMs: timeoutMsDefault });
+    return await openNow({ ...claims, endpoints: route.endpoints }, deps, open);
   } catch (error) {
     // A proxy may pass only the paths of KV Connect.
     if (
@@ -353,6 +377,7 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
   if (found.kind === 'silent') return notApplied('UNREACHABLE', found.reason, endpoint);
   if (found.status === 401) return notApplied('UNAUTHENTICATED', found.reason, endpoint);
   if (found.status === 404) return notApplied('DATABASE_NOT_FOUND', found.reason, endpoint);
+  if (found.status === 200) return new OtherServerError(found.reason);
   const advice = found.status === 415 ? '(as a gRPC port does); the URL needs the HTTP port' : '';
   return new TypeError(`${found.reason}${advice}`);
 }

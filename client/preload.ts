@@ -1,5 +1,5 @@
 /**
- * Gives an unmodified program exactly Deno's API, with queues, failover and exactly-once writes.
+ * Gives an unmodified program Deno's API, with queues, failover and exactly-once writes.
  * In Deno, `--preload ./node_modules/kvorum/dist/client/preload.js` opens the URLs of a Kvorum cluster through this client.
  * `node --import kvorum/preload` and `bun --preload kvorum/preload` define `kvorum/deno-kv` on a global `Deno`.
  */

@@ -93,7 +93,7 @@ export class QueueRequests<T> {
     this.#calls = calls;
     this.#begin = begin;
     this.#topic = topic;
-    this.#scope = { ...calls.scope, topic };
+    this.#scope = calls.scope;
     this.#lease = leaseOf(options);
   }
 
@@ -170,8 +170,7 @@ export class QueueRequests<T> {
 
   /** Deletes these dead letters, or all. Returns how many there were. */
   async purgeDeadLetters(letters?: Letters, options: KvCallOptions = {}): Promise<number> {
-    const method = letters ? 'queue.purgeDeadLetters(letters)' : 'queue.purgeDeadLetters';
-    checkArguments(method, arguments, this.#scope);
+    checkArguments('queue.purgeDeadLetters', arguments, this.#scope);
     return await this.#change('purge', letters, options);
   }
 

@@ -62,7 +62,7 @@ export class KvQueue<T = unknown> extends QueueRequests<T> {
     const { topic = '', signal } = options;
     this.#calls = deps.calls;
     this.#begin = deps.begin;
-    this.#scope = { ...deps.calls.scope, topic };
+    this.#scope = deps.calls.scope;
     this.#subscription = { topic, inFlightMax: concurrencyOf(options), ...leaseOf(options) };
     this.#signal = signal;
   }

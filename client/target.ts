@@ -2,16 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { toObject } from '../base/realms.ts';
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
-import { checkSignature, report } from './internal/arguments.ts';
-import type { ShapeOf, Unused } from './internal/arguments.ts';
+import { checkSignature } from './internal/arguments.ts';
+import type { ShapeOf } from './internal/arguments.ts';
 import {
   accessShape,
-  asksForMemory,
   commonShape,
   mergeOptions,
-  namesDatabase,
-  opensAnother,
   readSettings,
+  withoutIndex,
 } from './internal/settings.ts';
 import type { AccessOptions, CommonOptions, Location } from './internal/settings.ts';
 
@@ -77,7 +75,8 @@ const tlsShape: ShapeOf<TlsTrust> = { ca: 'parsed' };
 const pathShape: ShapeOf<OpenPathOptions> = { path: 'parsed', log: 'function', ...commonShape };
 
 /** Throws `TypeError` unless the arguments name a directory, node addresses or URLs. */
-export function resolveTarget(...args: readonly unknown[]): ClusterTarget | OpenPathOptions {
+export function resolveTarget(...given: readonly unknown[]): ClusterTarget | OpenPathOptions {
+  const args = withoutIndex(given);
   const [target, ...more] = args;
   const { path, monotonic }: { path?: unknown; monotonic?: unknown } = toObject(target);
   if (monotonic !== undefined && typeof monotonic !== 'boolean') {
@@ -92,17 +91,12 @@ function resolvePath(args: readonly unknown[]): OpenPathOptions {
   const { path, ...options }: Partial<OpenPathOptions> = mergeOptions(args, pathShape);
   if (typeof path !== 'string' || path === '')
     throw new TypeError(`not a directory: ${JSON.stringify(path)}; expected a path like ./data`);
-  const harm = (unused: Unused): string | undefined => {
-    const { name = '', value } = unused;
-    const isRemote = /^(?:endpoints?|urls?)$/.test(name) && String(value) !== '';
-    // A directory has one database, which two names would share.
-    const isShared = (namesDatabase(unused) && value !== 'default') || asksForMemory(unused);
-    return isRemote || (isShared && path !== memoryPath) ? opensAnother : undefined;
-  };
-  checkSignature('openKv with a path', { parameters: [pathShape, pathShape], harm }, args, options);
-  // An earlier release may have stored data there.
-  if (/^https?:\/\//i.test(path))
-    report('openKv: path is a directory; pass a URL as endpoints', options);
+  checkSignature('openKv with a path', { parameters: [pathShape, pathShape] }, args);
+  if (looksLikeAddress(path) && !isPath(path)) {
+    throw new TypeError(
+      'openKv: path looks like an address; pass an address as endpoints, or begin a directory with ./',
+    );
+  }
   return { ...options, path };
 }
 
@@ -123,8 +117,7 @@ export function resolveCluster(args: readonly unknown[]): ClusterTarget {
       ? urls.map(({ href }) => href)
       : given.map(parseEndpoint);
   const { tls } = options;
-  if (typeof tls === 'object')
-    checkSignature('openKv, in tls', { parameters: [tlsShape] }, [tls], options);
+  if (typeof tls === 'object') checkSignature('openKv, in tls', { parameters: [tlsShape] }, [tls]);
   const problem = tls?.ca === undefined ? undefined : findCaProblem(tls.ca);
   if (problem !== undefined) throw new TypeError(`tls.ca ${problem}`);
   return {
@@ -153,6 +146,11 @@ function noTarget(): TypeError {
 /** A path starts with `./`, `../`, a slash or a drive letter. A bare word could also be a host name. */
 function isPath(text: string): boolean {
   return /^(?:\.{1,2}$|\.{0,2}[/\\]|[A-Za-z]:[/\\])/.test(text);
+}
+
+/** Each instance of a program would get a database of its own, in a directory of such a name. */
+export function looksLikeAddress(path: string): boolean {
+  return /\w{2,}:\/|^["']?[\w.[\]:-]+:\d+(?:$|[/,"'])/.test(path);
 }
 
 /** Normalizes an address to `host:port` (plaintext) or `https://host:port` (TLS). */

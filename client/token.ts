@@ -40,7 +40,7 @@ const algorithmByType: Readonly<Record<string, string>> = {
  * Rejects with a `TypeError` for an invalid argument.
  */
 export async function signToken(key: string | object, options: SignTokenOptions): Promise<string> {
-  checkSignature('signToken', { parameters: [null, shape] }, arguments, { strict: true });
+  checkSignature('signToken', { parameters: [null, shape] }, arguments);
   const claims = JSON.stringify(claimsOf({ ...options }, Date.now(), invalid));
   const { header, privateKey } = await importKey(key);
   // Under jsdom, encoded text is no instance of the global `Uint8Array`, which jose requires.

@@ -1,5 +1,4 @@
 import { livePageEntriesMax } from '../api/limits.ts';
-import { report } from './internal/arguments.ts';
 import type { Calls } from './internal/calls.ts';
 import { toEntry, toListed, toReadVersionstamp } from './internal/entries.ts';
 import { iterableStream } from './internal/iterable-stream.ts';
@@ -62,7 +61,7 @@ export function watchListStream<T>(
     };
     const pages = shown ? shownStream(calls, query, open, ended) : open({ signal: ended });
     for await (const page of pages) {
-      if (page.warning) report(page.warning, calls.scope);
+      if (page.warning) throw new TypeError(page.warning);
       if (shown) shown.page = page;
       const entries = Object.assign(
         page.entries.map((entry) => toListed(entry, toItem)),

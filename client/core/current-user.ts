@@ -1,5 +1,5 @@
 /**
- * The observable user of a client (U-8). With `followUser`, each user has a `TokenSource` that never gives another user's
+ * The observable user of a client (U-8). Each user has a `TokenSource` that never gives another user's
  * token, and calls of their own. So nothing that was begun for one user can run for the next.
  */
 import type { Timer } from '../../base/clock.ts';
@@ -32,14 +32,12 @@ export type KvCurrentUser = KvUserStatus & {
    * Drops the token and fails the pending calls at once. Later calls ask the token function for a fresh token. Call this
    * when the user signs out or changes.
    *
-   * @throws TypeError without the option `followUser`.
+   * @throws TypeError if the client's `token` is no function.
    */
   readonly reset: () => void;
 };
 
-export type CurrentUserOptions = Omit<TokenSourceOptions, 'onDeparture' | 'onChange'> & {
-  readonly followUser?: boolean | undefined;
-};
+export type CurrentUserOptions = Omit<TokenSourceOptions, 'onDeparture' | 'onChange'>;
 
 /** For listeners, the function is called again after this share of the time that the state has lasted. */
 const probeShare = 0.1;
@@ -59,8 +57,6 @@ export class CurrentUser {
   #isClosed = false;
 
   constructor(token: string | KvCachedTokenFunction | undefined, options: CurrentUserOptions) {
-    if (options.followUser === true && typeof token !== 'function')
-      throw new TypeError('openKv: followUser needs a function as token');
     this.#token = token;
     this.#options = options;
     this.#tokens = this.#newSource();
@@ -78,8 +74,8 @@ export class CurrentUser {
       },
       subscribe: (listener) => this.#subscribe(listener),
       reset: () => {
-        if (options.followUser !== true)
-          throw new TypeError('user.reset needs the option followUser');
+        if (typeof token !== 'function')
+          throw new TypeError('user.reset needs a function as token');
         if (!this.#isClosed) this.#depart(undefined);
       },
     };
@@ -101,7 +97,7 @@ export class CurrentUser {
     if (typeof this.#token !== 'function') return undefined;
     const source: TokenSource = new TokenSource(this.#token, {
       ...this.#options,
-      onDeparture: this.#options.followUser === true ? (next) => this.#depart(next) : undefined,
+      onDeparture: (next) => this.#depart(next),
       onChange: (mayHelp) => source === this.#tokens && this.#update(mayHelp),
     });
     return source;

@@ -41,11 +41,9 @@ function issuerOf({ iss, read, write }: Claims): unknown {
   return (read ?? write) === undefined ? iss : undefined;
 }
 
-/** Returns true if both tokens name a user, and not the same one. */
+/** Two tokens that name nobody, such as stored tokens, count as a renewal. */
 export function isOtherUser(one: string, other: string): boolean {
-  const [first, second] = [claimsOf(one), claimsOf(other)];
-  if (typeof first.sub !== 'string' || typeof second.sub !== 'string') return false;
-  return first.sub !== second.sub || issuerOf(first) !== issuerOf(second);
+  return (subjectOf(one) ?? subjectOf(other)) !== undefined && !isSameUser(one, other);
 }
 
 /** Returns true if the two tokens are known to share their idempotency keys and the ids of their blobs. */

@@ -6,7 +6,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { cancelledError } from './call-failures.ts';
 import type { Connection } from './connection.ts';
 import { isControlFlow } from './control-flow.ts';
-import { notApplied, type KvorumCallError } from './errors.ts';
+import type { KvorumCallError } from './errors.ts';
 import { isUnlimited } from './outage-warning.ts';
 import { isOtherUser, lifetimeOf } from './token-claims.ts';
 import { askForToken, signedOutError, unavailable } from './token-function.ts';
@@ -38,10 +38,8 @@ export type TokenSourceOptions = {
   readonly timeoutMs: number;
   /** As in workerd: a promise belongs to one request, and may never settle once that request has ended. */
   readonly isolatesRequests?: boolean;
-  /** Told of a token for another user than the last. If it throws, the token is not used. */
-  readonly onOtherUser?: (problem: string) => void;
-  /** Makes this the source of one user alone. Gets the result that would have replaced that user, and must call `close`. */
-  readonly onDeparture?: ((result: string | null) => void) | undefined;
+  /** A source serves one user. This gets the result that would have replaced that user, and must call `close`. */
+  readonly onDeparture: (result: string | null) => void;
   /** With `mayHelp`, what was refused or denied is worth another attempt. */
   readonly onChange?: (mayHelp: boolean) => void;
   readonly connection?: Connection | undefined;
@@ -292,9 +290,9 @@ export class TokenSource {
     return this.clock.monotonic() >= dueAt;
   }
 
-  /** Without `followUser`, a function that fails may be one whose first parameter means something else. */
+  /** A function that fails may be one whose first parameter means something else. After a reset, its cache is never used. */
   #nextReason(isForListeners = false): Reason {
-    const mayInsist = isForListeners || this.#options.onDeparture || !this.#state.failure;
+    const mayInsist = isForListeners || this.#latest === undefined || !this.#state.failure;
     return this.#owesFresh && mayInsist ? 'fresh' : 'usual';
   }
 
@@ -335,7 +333,7 @@ export class TokenSource {
     if (reason !== 'usual') this.#owesFresh = false;
     connection?.onTokenResult();
     const latest = this.#latest;
-    if (onDeparture && latest !== undefined && (result === null || isOtherUser(latest, result))) {
+    if (latest !== undefined && (result === null || isOtherUser(latest, result))) {
       onDeparture(result);
       return this.#closedError;
     }
@@ -347,15 +345,6 @@ export class TokenSource {
   #eventOf(text: string | null, renewal: number): TokenEvent {
     if (text === null) return { kind: 'signed-out', failure: signedOutError() };
     const latest = this.#latest;
-    // Another user may have signed in, in another tab (U-7).
-    const isOther = latest !== undefined && isOtherUser(latest, text);
-    const problem =
-      'the token function returned the token of another user; pass followUser, or close the client and open a new client';
-    try {
-      if (isOther) this.#options.onOtherUser?.(problem);
-    } catch {
-      return { kind: 'other-user', failure: notApplied('UNAUTHENTICATED', problem) };
-    }
     this.#latest = text;
     const wall = this.clock.wall();
     // The first token may come from a cache, or with the page.
@@ -363,7 +352,7 @@ export class TokenSource {
     const expiresAt = { monotonic: this.clock.monotonic() + lifetimeMs, wall: wall + lifetimeMs };
     const earlyMs = Math.min(lifetimeMs / 2, earlyMsMax);
     const token = { text, renewal, expiresAt, earlyMs, isAccepted: false };
-    return { kind: 'token', token, isOtherUser: isOther };
+    return { kind: 'token', token };
   }
 
   #apply(event: TokenEvent, mayHelp = false): void {

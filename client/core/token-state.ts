@@ -1,10 +1,7 @@
 /** The state machine of a client's token (U-8). `TokenSource` feeds it, and decides when to call the token function. */
 import type { KvorumCallError } from './errors.ts';
 
-/**
- * `waiting` while the client has no usable token. `signed-out` once the token function has returned null. `other-user`
- * once a `strict` client without `followUser` has refused another user's token.
- */
+/** `waiting` while the client has no usable token. `signed-out` once the token function has returned null. `other-user` never occurs. */
 export type KvUserState = 'waiting' | 'signed-in' | 'signed-out' | 'other-user';
 
 export type HeldToken = {
@@ -30,8 +27,8 @@ export type TokenState = {
 };
 
 export type TokenEvent =
-  | { readonly kind: 'token'; readonly token: HeldToken; readonly isOtherUser: boolean }
-  | { readonly kind: 'signed-out' | 'other-user' | 'failed'; readonly failure: KvorumCallError }
+  | { readonly kind: 'token'; readonly token: HeldToken }
+  | { readonly kind: 'signed-out' | 'failed'; readonly failure: KvorumCallError }
   | { readonly kind: 'accepted'; readonly token: HeldToken }
   | { readonly kind: 'refused'; readonly token: HeldToken; readonly refusal: KvorumCallError };
 
@@ -41,16 +38,10 @@ export function nextState(state: TokenState, event: TokenEvent): TokenState {
     case 'token': {
       if (token?.text === event.token.text) return { name: 'signed-in', token, spare };
       const worked = token?.isAccepted === true ? token : spare;
-      return {
-        name: 'signed-in',
-        token: event.token,
-        spare: event.isOtherUser ? undefined : worked,
-      };
+      return { name: 'signed-in', token: event.token, spare: worked };
     }
     case 'signed-out':
       return { name: 'signed-out', failure: event.failure };
-    case 'other-user':
-      return { ...state, name: 'other-user', failure: event.failure };
     case 'failed':
       return { ...state, failure: event.failure };
     case 'accepted':

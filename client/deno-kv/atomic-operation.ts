@@ -1,6 +1,6 @@
 import type { AtomicOperation as ClientOperation } from '../atomic-operation.ts';
 import { denoInspect, inheritFromDeno } from '../internal/deno-runtime.ts';
-import { enqueueOptionsOf, setOptionsOf } from './known-options.ts';
+import { enqueueOptionsOf, mutationOf, setOptionsOf } from './known-options.ts';
 import type {
   AtomicCheck,
   EnqueueOptions,
@@ -50,7 +50,7 @@ export class AtomicOperation {
   mutate(...mutations: KvMutation[]): this {
     for (const mutation of mutations) {
       if (!mutationTypes.has(mutation.type)) throw new TypeError('Invalid mutation type');
-      this.#operation.mutate(mutation);
+      this.#operation.mutate(mutationOf(mutation));
     }
     return this;
   }
@@ -71,7 +71,7 @@ export class AtomicOperation {
   }
 
   set(key: KvKey, value: unknown, options?: SetOptions): this {
-    this.#operation.set(key, value, setOptionsOf(options));
+    this.#operation.set(key, value, setOptionsOf('atomic.set', options));
     return this;
   }
 

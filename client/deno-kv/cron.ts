@@ -62,8 +62,8 @@ type CronDeps = {
   readonly clock?: Clock;
 };
 
-type Handler = Job['handler'];
-type Options = { readonly backoffSchedule?: unknown; readonly signal?: AbortSignal | null };
+export type Handler = Job['handler'];
+export type Options = { readonly backoffSchedule?: number[]; readonly signal?: AbortSignal | null };
 
 export function cronWith({ open, env, clock = new SystemClock() }: CronDeps): Cron {
   const names = new Set<string>();
@@ -132,7 +132,7 @@ export function cronWith({ open, env, clock = new SystemClock() }: CronDeps): Cr
   };
 }
 
-function handlerAndOptions(
+export function handlerAndOptions(
   third: Options | Handler | null | undefined,
   fourth: Handler | undefined,
 ): { readonly handler: Handler; readonly options: Options } {

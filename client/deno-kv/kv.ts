@@ -8,7 +8,13 @@ import { graceMsOption } from '../queue-listener.ts';
 import type { ListenerOptions } from '../queue-listener.ts';
 import type { KvKeys } from '../types.ts';
 import { AtomicOperation } from './atomic-operation.ts';
-import { enqueueOptionsOf, pick, setOptionsOf } from './known-options.ts';
+import {
+  enqueueOptionsOf,
+  listOptionsOf,
+  pick,
+  selectorOf,
+  setOptionsOf,
+} from './known-options.ts';
 import { KvListIterator } from './list-iterator.ts';
 import type {
   EnqueueOptions,
@@ -75,7 +81,7 @@ export class Kv implements Disposable {
   }
 
   async set(key: KvKey, value: unknown, options?: SetOptions): Promise<KvCommitResult> {
-    return await this.#write(() => this.#kv.set(key, value, setOptionsOf(options)));
+    return await this.#write(() => this.#kv.set(key, value, setOptionsOf('kv.set', options)));
   }
 
   async delete(key: KvKey): Promise<void> {
@@ -83,8 +89,9 @@ export class Kv implements Disposable {
   }
 
   list<T = unknown>(selector: KvListSelector, options?: KvListOptions): KvListIterator<T> {
-    const known = pick(options, ['limit', 'batchSize', 'cursor', 'reverse', 'consistency']);
-    const entries = new KvListIterator(this.#kv.list<T>(selector, known));
+    const entries = new KvListIterator(
+      this.#kv.list<T>(selectorOf(selector), listOptionsOf(options)),
+    );
     return this.#standIns?.list(entries) ?? entries;
   }
 

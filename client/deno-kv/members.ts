@@ -28,9 +28,7 @@ export const cron: Cron = cronWith({ open: openForCron, env: requireVariable });
 
 async function openForCron(): ReturnType<typeof openClient> {
   if (hasDefaultDatabase()) return await openClient();
-  const advice =
-    deno === undefined ? '' : '. With a preload and no cluster, unset KVORUM_CRON_ONCE';
   throw new TypeError(
-    `cron needs a database: set DENO_KV_DEFAULT_PATH to a node's URL, or for tests to :memory:${advice}`,
+    "cron needs a database: set DENO_KV_DEFAULT_PATH to a node's URL, or for tests to :memory:",
   );
 }

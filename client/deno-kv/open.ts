@@ -7,7 +7,7 @@ import { findCaProblem } from '../../net/index.ts';
 import type { Kv } from '../kv.ts';
 import { nativeRuntime } from '../native/runtime.ts';
 import { openPatiently } from '../open-kv.ts';
-import { memoryPath, resolveCluster, urlsOf } from '../target.ts';
+import { looksLikeAddress, memoryPath, resolveCluster, urlsOf } from '../target.ts';
 import type { ClusterTarget, OpenPathOptions } from '../target.ts';
 import { keepingBuffers } from './buffers.ts';
 import { checkCodec } from './given-codec.ts';
@@ -53,11 +53,9 @@ function targetOf(given: unknown, options: OpenOptions): ClusterTarget | OpenPat
   if (urlsOf([path.trim()])) return clusterAt(path.trim(), options, given === name);
   if (path.startsWith(':'))
     throw new TypeError("Filename cannot start with ':' unless prefixed with './'");
-  // Each instance of the program would get a database of its own, in a directory of that name.
-  const isAddress = /\w{2,}:\/|^["']?[\w.[\]:-]+:\d+(?:$|[/,"'])/.test(path);
   const hasToken = given !== name && processVariable('DENO_KV_ACCESS_TOKEN') !== undefined;
   const isHost = hasToken && /^[\w-]+(?:\.[\w-]+)*\.(?!db|sqlite|kv$)[a-z]+(?:$|\/)/i.test(path);
-  if (options.implementation === 'remote' || isAddress || isHost)
+  if (options.implementation === 'remote' || looksLikeAddress(path) || isHost)
     throw new TypeError(`openKv: ${JSON.stringify(path)} is no URL like http://127.0.0.1:4512`);
   return { path };
 }

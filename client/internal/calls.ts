@@ -100,11 +100,10 @@ export class Calls {
   #closed: Promise<void> | undefined;
   #transportClosed: Promise<void> | undefined;
 
-  constructor(options: Scope & { readonly timeoutMs: number }, deps: CallsDeps) {
+  constructor(options: { readonly timeoutMs: number }, deps: CallsDeps) {
     this.#timeoutMs = options.timeoutMs;
     this.#deps = deps;
-    const checkCaller = (method: string): void => this.callbacks.check(method);
-    this.scope = { strict: options.strict, database: options.database, checkCaller };
+    this.scope = { checkCaller: (method) => this.callbacks.check(method) };
     this.codec = deps.codec;
     this.client = deps.client;
     const { clock, time } = deps;
@@ -123,7 +122,7 @@ export class Calls {
       hold: (work) => this.holdProcess(work),
     };
     const context = deps.callerContext;
-    this.callbacks = new Callbacks({ scope: this.scope, context, isolatesRequests });
+    this.callbacks = new Callbacks({ context, isolatesRequests });
     this.sender = deps.sender(this);
   }
 

@@ -23,5 +23,8 @@ export const isShown = Symbol.for('kvorum.isShown');
 /** The client keeps a live list's last page here. A longer list that starts with that page fetches only the rest. */
 export type Shown = { page?: object | undefined };
 
+/** An option of `list`: a function that is told of a range beyond an index, which the client would refuse (Y-7). */
+export const onSkippedIndex = Symbol.for('kvorum.onSkippedIndex');
+
 /** An option of `setBlob` with a stream: the commit fails, with a `TypeError`, if the key is absent. */
 export const ifPresent = Symbol.for('kvorum.ifPresent');

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { CallOrder } from '../order/call-order.ts';
 import { isPlaced, unordered, type Placed } from '../order/held-keys.ts';
 import type { Ticket } from '../order/ticket.ts';
-import { report, type Scope } from './arguments.ts';
+import { onSkippedIndex } from './markers.ts';
 import type { Deadline } from './deadline.ts';
 import type { Sender } from './sender.ts';
 import { wrongType, versionstampOf } from './keys.ts';
@@ -48,7 +48,6 @@ type ReadCalls = {
   readonly client: KvClient;
   readonly clock: Clock;
   readonly order: CallOrder;
-  readonly scope: Scope;
   readonly sender: Sender;
   readonly isClosed: boolean;
   checkOpen(): void;
@@ -118,7 +117,7 @@ export class Reads {
    */
   async read<Total>(
     range: RangeRead,
-    options: KvReadOptions,
+    options: KvReadOptions & { readonly [onSkippedIndex]?: (problem: string) => void },
     empty: Total,
     add: (total: Total, page: ListPage) => Total,
   ): Promise<Total> {
@@ -135,7 +134,10 @@ export class Reads {
           const measure = this.#calls.sender.pacing?.onRange();
           const left = { ...readOptions, timeoutMs: deadline.leftMs };
           for await (const page of this.#calls.client.list({ ...readOptions, ...range }, left)) {
-            if (page.warning) report(page.warning, this.#calls.scope);
+            if (page.warning) {
+              if (!options[onSkippedIndex]) throw new TypeError(page.warning);
+              options[onSkippedIndex](page.warning);
+            }
             hasPage = true;
             measure?.(page.entries);
             total = add(total, page);

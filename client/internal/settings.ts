@@ -2,8 +2,8 @@
 import { classOf, isPromise, toObject } from '../../base/realms.ts';
 import { isNear } from '../../base/suggest.ts';
 import type { KvCachedTokenFunction, KvTokenFunction } from '../core/token-function.ts';
-import { checkSignature, isAbsent, isOptions, report } from './arguments.ts';
-import type { Shape, ShapeOf, Unused } from './arguments.ts';
+import { checkSignature, isAbsent, isOptions } from './arguments.ts';
+import type { Shape, ShapeOf } from './arguments.ts';
 import { readEnvironment, variablesOf } from './environment.ts';
 import { headerValue } from '../core/header-value.ts';
 
@@ -13,10 +13,7 @@ export type CommonOptions = {
   readonly timeoutMs?: number | undefined;
   /** Whether eventual reads see this client's own writes and never go back in time. Default: true. */
   readonly monotonic?: boolean | undefined;
-  /**
-   * Refuses mistakes instead of warning: an unused argument of `openKv` or of a method that Deno lacks, and a mistake in a
-   * transaction's callback. Default: false.
-   */
+  /** Has no effect: every client refuses an unused argument, and a mistake in a transaction's callback. */
   readonly strict?: boolean | undefined;
 };
 
@@ -24,10 +21,7 @@ export type CommonOptions = {
 export type AccessOptions = CommonOptions & {
   /** An access token, or a function that the client calls whenever it needs a new token. Surrounding whitespace is ignored. */
   readonly token?: string | KvTokenFunction | KvCachedTokenFunction | undefined;
-  /**
-   * Lets the client go on as another user when the token function returns that user's token. At a sign-out or a change of
-   * user, the former user's pending calls, transactions and streams fail. Implies `lazy`. Default: false.
-   */
+  /** Another name for `lazy`. Every client whose `token` is a function follows its user. */
   readonly followUser?: boolean | undefined;
   /** The name that `@deno/kv` has for `token`. */
   readonly accessToken?: string | undefined;
@@ -84,6 +78,11 @@ type Client = {
   readonly readFile?: (path: string) => string;
 };
 
+/** `urls.map(openKv)` passes an index and the array too. */
+export function withoutIndex(args: readonly unknown[]): readonly unknown[] {
+  return typeof args[1] === 'number' && Array.isArray(args[2]) ? args.slice(0, 1) : args;
+}
+
 /** Returns the options of `shape` from `openKv(target, options)`. Throws `TypeError` if the two contradict each other. */
 export function mergeOptions(args: readonly unknown[], shape: Shape): object {
   const merged: Record<string, unknown> = {};
@@ -99,7 +98,8 @@ export function mergeOptions(args: readonly unknown[], shape: Shape): object {
 }
 
 /** Throws `TypeError` if going on could open another database, or send a secret in clear text or to another server. */
-export function readSettings([target, ...more]: readonly unknown[], client: Client): Settings {
+export function readSettings(given: readonly unknown[], client: Client): Settings {
+  const [target, ...more] = withoutIndex(given);
   const { shape, resolve = (endpoint: string) => endpoint } = client;
   const args = [isOptions(target, shape) ? target : { endpoints: target }, ...more];
   const { accessToken, ...merged }: Given = mergeOptions(args, shape);
@@ -117,17 +117,16 @@ export function readSettings([target, ...more]: readonly unknown[], client: Clie
   const settings = { ...others, endpoints, ...(token && { token }), ...(database && { database }) };
   // The caller's error has examples.
   if (!endpoints?.length) return settings;
-  const harm = (unused: Unused): string | undefined => harmOf(unused, settings);
-  for (const unused of endpoints.flatMap(settingsInUrl)) {
-    const effect = harm(unused);
-    if (effect) throw new TypeError(`openKv: "${unused.name}" in a URL is unused, so ${effect}`);
+  checkSignature('openKv', { parameters: [shape, shape] }, args);
+  for (const [setting, value] of endpoints.flatMap(settingsInUrl)) {
+    const effect = value && harmOf(setting, value, settings);
+    if (effect) throw new TypeError(`openKv: "${setting}" in a URL is unused, so ${effect}`);
   }
-  if (harm({ name: 'tls', value: settings.tls })) {
+  if (Object.values(toObject(settings.tls)).some(Boolean) && !usesTls(settings)) {
     throw new TypeError(
       'openKv: tls or KVORUM_TLS_CA is set, but no endpoint uses TLS; write https://host:port',
     );
   }
-  checkSignature('openKv', { parameters: [shape, shape], harm }, args, settings);
   return settings;
 }
 
@@ -143,18 +142,6 @@ export function splitEndpoints(given: unknown): string[] | undefined {
   return isOneUrl ? [text] : parts;
 }
 
-export function namesDatabase({ name = '', value }: Unused): boolean {
-  const isName = /^(?:(?:db|database)_?(?:name|id)?|namespace|tenant)$/i.test(name);
-  return typeof value === 'string' && value !== '' && (isName || isNear(name, 'database'));
-}
-
-/** In the words of `@deno/kv`. */
-export function asksForMemory({ name, value }: Unused): boolean {
-  return name === 'inMemory' ? value === true : name === 'implementation' && value === 'in-memory';
-}
-
-export const opensAnother = 'the call could open another database';
-
 function tokenOf(token: Given['token'], accessToken?: unknown): Given['token'] {
   if (typeof accessToken === 'function' || isPromise(token))
     throw new TypeError('openKv: to renew a token, pass the function itself, as `token`');
@@ -168,13 +155,7 @@ function tokenOf(token: Given['token'], accessToken?: unknown): Given['token'] {
 function withEnvironment(given: Given, { readFile }: Client): Given & Pick<Settings, 'named'> {
   if (typeof given.env !== 'object' || given.env === null) return given;
   const env = variablesOf(given.env);
-  if (given.endpoints !== undefined) {
-    const problem = 'openKv: env is unused beside endpoints';
-    if (!given.token && (env('DENO_KV_ACCESS_TOKEN') ?? env('KVORUM_TOKEN_FILE')))
-      throw new TypeError(`${problem}, and its token may be for another server; pass token`);
-    report(problem, given);
-    return given;
-  }
+  if (given.endpoints !== undefined) throw new TypeError('openKv: pass either endpoints or env');
   const found = readEnvironment(env, readFile !== undefined);
   const read = (path: string | undefined): string | undefined => {
     const text = path === undefined ? undefined : readFile?.(path);
@@ -193,11 +174,11 @@ function withEnvironment(given: Given, { readFile }: Client): Given & Pick<Setti
 }
 
 /** Other databases take settings in a connection string. */
-function settingsInUrl(endpoint: string): Unused[] {
+function settingsInUrl(endpoint: string): [name: string, value: string][] {
   if (!URL.canParse(endpoint)) return [];
   const { username, password, searchParams } = new URL(endpoint);
-  const found: Unused[] = [{ name: 'password', value: password || username }];
-  searchParams.forEach((value, name) => found.push({ name, value }));
+  const found: [string, string][] = [['password', password || username]];
+  searchParams.forEach((value, name) => found.push([name, value]));
   return found;
 }
 
@@ -205,24 +186,21 @@ function settingsInUrl(endpoint: string): Unused[] {
 const tlsNames = /^(?:use_?)?(?:tls|tsl|ssl|https$|secure$|cert|ca$|ca_?(?:cert|file)|root_?c)/i;
 const tokenNames =
   /token|^(?:auth|authorization|bearer|credentials?|password|secret|(?:api|access)_?key)$/i;
+const databaseNames = /^(?:(?:db|database)_?(?:name|id)?|namespace|tenant)$/i;
 
-/** An unused setting is harmless if the setting that it resembles is there too. */
-function harmOf(unused: Unused, { endpoints = [], token, database }: Settings): string | undefined {
-  const { name, value } = unused;
-  // The second argument may be a token or a database, but `urls.map(openKv)` passes a number.
-  if (name === undefined) return typeof value === 'string' ? opensAnother : undefined;
-  const values: unknown[] = typeof value === 'object' ? Object.values(toObject(value)) : [value];
-  if (value === false || values.every((each) => isAbsent(each) || each === '')) return undefined;
-  if (tlsNames.test(name)) {
-    const isSecure = endpoints.some((endpoint) => /^https:/i.test(endpoint));
-    return isSecure ? undefined : 'the client would send clear text: no endpoint has https://';
-  }
-  const isToken =
-    name === 'headers'
-      ? values.some((each) => /^bearer /i.test(String(each)))
-      : tokenNames.test(name) || isNear(name, 'token') || isNear(name, 'accessToken');
-  const losesToken = isToken && !token && !['number', 'boolean'].includes(typeof value);
-  const losesDatabase =
-    namesDatabase(unused) && !database && !endpoints[0]?.endsWith(`/${String(value)}`);
-  return losesToken || losesDatabase || asksForMemory(unused) ? opensAnother : undefined;
+function usesTls({ endpoints = [] }: Settings): boolean {
+  return endpoints.some((endpoint) => /^https:/i.test(endpoint));
+}
+
+/** A proxy may need a URL's query. A setting there is harmless if the option that it resembles is given too. */
+function harmOf(name: string, value: string, settings: Settings): string | undefined {
+  const { endpoints = [], token, database } = settings;
+  if (tlsNames.test(name))
+    return usesTls(settings)
+      ? undefined
+      : 'the client would send clear text: no endpoint has https://';
+  const isToken = tokenNames.test(name) || isNear(name, 'token') || isNear(name, 'accessToken');
+  const isDatabase = databaseNames.test(name) || isNear(name, 'database');
+  const isLost = isToken ? !token : isDatabase && !database && !endpoints[0]?.endsWith(`/${value}`);
+  return isLost ? 'the call could open another database' : undefined;
 }

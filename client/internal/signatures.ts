@@ -1,11 +1,11 @@
 /** The parameters of every public method, and which unused arguments each refuses. */
-import { classOf, toObject } from '../../base/realms.ts';
+import { toObject } from '../../base/realms.ts';
 import { isNear } from '../../base/suggest.ts';
 import type { KvIndexOptions } from '../indexes.ts';
 import type { KvScheduleOptions } from '../schedules.ts';
 import type * as types from '../types.ts';
 import { checkSignature } from './arguments.ts';
-import type { Harm, Scope, ShapeOf, Signature } from './arguments.ts';
+import type { Scope, ShapeOf, Signature, Unused } from './arguments.ts';
 
 /** Has the properties of all members of a union. */
 type Merged<T> = (T extends object ? (member: T) => void : never) extends (all: infer All) => void
@@ -94,70 +94,31 @@ const index: ShapeOf<KvIndexOptions> = {
   wait: 'boolean',
 };
 
-const otherDatabase: Harm = ({ name, value }, { database }) =>
-  (name === 'database' || name === 'db') && typeof value === 'string' && value !== database
-    ? 'the call could use another database'
-    : undefined;
-
-function isText(value: unknown): boolean {
-  return typeof value === 'string' || Array.isArray(value);
+/** Deno reads a string as a key of characters, and the list is empty without a sign of why. */
+function isBound({ name = '' }: Unused, args: ArrayLike<unknown>): boolean {
+  return (
+    Object.hasOwn(selector, name) && !Array.isArray(Reflect.get(toObject(args[0]), name) ?? [])
+  );
 }
 
-/** Beside a topic, `name` is more likely that of a worker. */
-function namesQueue(option: string, topic: string): boolean {
-  if (option === 'name') return topic === '';
-  return /^(?:queue|topic|channel)(?:s|_?name|_?id)?$/i.test(option) || isNear(option, 'topic');
+/** A listener that lost the name of its queue would take the messages of the unnamed queue. */
+function namesQueue({ name, value }: Unused, args: ArrayLike<unknown>): boolean {
+  const { topic }: { topic?: unknown } = toObject(args[1]);
+  if (typeof topic === 'string' || value === '') return false;
+  if (name === 'topic') return true;
+  const isName =
+    name === undefined ||
+    /^(?:name|(?:queue|topic|channel)(?:s|_?name|_?id)?)$/i.test(name) ||
+    isNear(name, 'topic');
+  return isName && (typeof value === 'string' || Array.isArray(value));
 }
-
-const otherQueue: Harm = ({ name, value }, { topic = '' }) => {
-  const isName = name === undefined || namesQueue(name, topic);
-  return (name === 'topic' || (isText(value) && isName)) && value !== topic
-    ? 'the call could take the messages of another queue'
-    : undefined;
-};
-
-/** Without `topic`, any text may have been meant as the name. */
-const unnamedQueue: Harm = ({ name, value }, { topic }) => {
-  const mayBeName =
-    name === undefined || namesQueue(name, '') || isText(value) || 'topic' in toObject(value);
-  return topic === undefined && mayBeName ? 'the call would select the unnamed queue' : undefined;
-};
-
-/** For a method that deletes or replaces only what it names. */
-const lostCondition: Harm = ({ name = '', value }) =>
-  /^(?:dry[-_]?run|checks?|versionstamp|nx|(?:only)?if(?!exists$).*)$/i.test(name) &&
-  value !== false
-    ? 'the call could delete data that should stay'
-    : undefined;
-
-/** Programs share one object among calls. These options cannot be meant to narrow a deletion. */
-const neutralNames = new Set([
-  ...Object.keys({ ...read, ...commit }),
-  ...'timeout batchSize reverse concurrency leaseMs waitMs endpoints token tls'.split(' '),
-]);
-
-/** For a method that deletes all of something: anything else may be a filter. */
-const lostFilter: Harm = ({ name = '', value }, { topic, database }) => {
-  const isNeutral =
-    neutralNames.has(name) ||
-    isNear(name, 'timeoutMs') ||
-    classOf(value) === 'AbortSignal' ||
-    (name === 'dryRun' && value === false) ||
-    value === topic ||
-    (name === 'database' && value === database);
-  return isNeutral ? undefined : 'the call could delete more than was meant';
-};
 
 function fromDeno(...parameters: Signature['parameters']): Signature {
-  return { parameters, isFromDeno: true };
+  return { parameters, refuses: false };
 }
 
-function own(parameters: Signature['parameters'], ...harms: Harm[]): Signature {
-  return {
-    parameters,
-    harm: (unused, scope) =>
-      [otherDatabase, ...harms].map((harm) => harm(unused, scope)).find(Boolean),
-  };
+function own(...parameters: Signature['parameters']): Signature {
+  return { parameters };
 }
 
 const signatures = {
@@ -165,40 +126,37 @@ const signatures = {
   'kv.getMany': fromDeno(null, read),
   'kv.set': fromDeno(null, null, { ...set, ...call }),
   'kv.delete': fromDeno(null, call),
-  'kv.list': fromDeno(selector, list),
+  'kv.list': { parameters: [selector, list], refuses: isBound },
   'kv.watch': fromDeno(null, watch),
   'kv.enqueue': fromDeno(null, { ...enqueue, ...call }),
-  'kv.listenQueue': {
-    ...fromDeno(null, listen),
-    harm: (unused, scope) => (typeof scope.topic === 'string' ? undefined : otherQueue(unused, {})),
-  },
+  'kv.listenQueue': { parameters: [null, listen], refuses: namesQueue },
   'kv.atomic': fromDeno(),
   'kv.commitVersionstamp': fromDeno(),
   'kv.close': fromDeno(),
-  'kv.increment': own([null, null, { ...increment, ...call }]),
-  'kv.deleteRange': own([selector, call], lostFilter),
-  'kv.setExpiry': own([null, expiry, call], lostCondition),
-  'kv.listKeys': own([selector, list]),
-  'kv.count': own([selector, count]),
-  'kv.setBlob': own([null, null, { ...set, ...call }], lostCondition),
-  'kv.getBlob': own([null, read]),
-  'kv.getBlobStream': own([null, read]),
-  'kv.deleteBlob': own([null, call], lostCondition),
-  'kv.watchList': own([selector, watchList]),
-  'kv.changes': own([selector, changes]),
-  'kv.queue': own([listen], unnamedQueue),
-  'kv.schedule': own([null, null, null, { ...schedule, ...call }]),
-  'kv.unschedule': own([null, call], lostCondition),
-  'kv.schedules': own([call]),
-  'kv.createIndex': own([null, { ...index, ...call }]),
-  'kv.indexes': own([call]),
-  'kv.verifyIndex': own([null, call]),
-  'kv.dropIndex': own([null, call], lostCondition),
-  'kv.renewToken': own([call]),
-  'kv.transaction': own([null, transaction]),
-  'kv.advanceTime': own([null]),
-  'kv.asUser': own([null]),
-  'kv.seenVersionstamp': own([]),
+  'kv.increment': own(null, null, { ...increment, ...call }),
+  'kv.deleteRange': own(selector, call),
+  'kv.setExpiry': own(null, expiry, call),
+  'kv.listKeys': own(selector, list),
+  'kv.count': own(selector, count),
+  'kv.setBlob': own(null, null, { ...set, ...call }),
+  'kv.getBlob': own(null, read),
+  'kv.getBlobStream': own(null, read),
+  'kv.deleteBlob': own(null, call),
+  'kv.watchList': own(selector, watchList),
+  'kv.changes': own(selector, changes),
+  'kv.queue': own(listen),
+  'kv.schedule': own(null, null, null, { ...schedule, ...call }),
+  'kv.unschedule': own(null, call),
+  'kv.schedules': own(call),
+  'kv.createIndex': own(null, { ...index, ...call }),
+  'kv.indexes': own(call),
+  'kv.verifyIndex': own(null, call),
+  'kv.dropIndex': own(null, call),
+  'kv.renewToken': own(call),
+  'kv.transaction': own(null, transaction),
+  'kv.advanceTime': own(null),
+  'kv.asUser': own(null),
+  'kv.seenVersionstamp': own(),
 
   'atomic.sum': fromDeno(null, null),
   'atomic.min': fromDeno(null, null),
@@ -207,44 +165,42 @@ const signatures = {
   'atomic.delete': fromDeno(null),
   'atomic.enqueue': fromDeno(null, enqueue),
   'atomic.commit': fromDeno(commit),
-  'atomic.increment': own([null, null, increment]),
-  // The empty shape tells a filter from options that were meant for the commit.
-  'atomic.deleteRange': own([selector, {}], lostFilter),
-  'atomic.setExpiry': own([null, expiry], lostCondition),
+  'atomic.increment': own(null, null, increment),
+  'atomic.deleteRange': own(selector, {}),
+  'atomic.setExpiry': own(null, expiry),
 
-  'tx.get': own([null, details]),
-  'tx.getMany': own([null, details]),
-  'tx.list': own([selector, transactionList]),
-  'tx.listKeys': own([selector, transactionList]),
-  'tx.count': own([selector, { limit: 'parsed' }]),
-  'tx.set': own([null, null, set], lostCondition),
-  'tx.delete': own([null, {}], lostCondition),
-  'tx.deleteRange': own([selector, {}], lostFilter),
-  'tx.increment': own([null, null, increment]),
-  'tx.sum': own([null, null]),
-  'tx.min': own([null, null]),
-  'tx.max': own([null, null]),
-  'tx.setExpiry': own([null, expiry], lostCondition),
-  'tx.enqueue': own([null, enqueue]),
-  'tx.accept': own([null]),
+  'tx.get': own(null, details),
+  'tx.getMany': own(null, details),
+  'tx.list': own(selector, transactionList),
+  'tx.listKeys': own(selector, transactionList),
+  'tx.count': own(selector, { limit: 'parsed' }),
+  'tx.set': own(null, null, set),
+  'tx.delete': own(null, {}),
+  'tx.deleteRange': own(selector, {}),
+  'tx.increment': own(null, null, increment),
+  'tx.sum': own(null, null),
+  'tx.min': own(null, null),
+  'tx.max': own(null, null),
+  'tx.setExpiry': own(null, expiry),
+  'tx.enqueue': own(null, enqueue),
+  'tx.accept': own(null),
 
-  'queue.length': own([call]),
-  'queue.peek': own([page]),
-  'queue.hasConsumer': own([call]),
-  'queue.cancel': own([null, call], lostCondition),
-  'queue.purge': own([call], lostFilter),
-  'queue.deadLetters': own([page]),
-  'queue.retryDeadLetters': own([null, call], otherQueue, lostCondition),
-  'queue.purgeDeadLetters(letters)': own([null, call], otherQueue, lostCondition),
-  'queue.purgeDeadLetters': own([null, call], lostFilter),
-  'queue.receive': own([call], otherQueue),
-  'queue.receiveMany': own([receive], otherQueue),
-  'queue.close': own([]),
+  'queue.length': own(call),
+  'queue.peek': own(page),
+  'queue.hasConsumer': own(call),
+  'queue.cancel': own(null, call),
+  'queue.purge': own(call),
+  'queue.deadLetters': own(page),
+  'queue.retryDeadLetters': own(null, call),
+  'queue.purgeDeadLetters': own(null, call),
+  'queue.receive': own(call),
+  'queue.receiveMany': own(receive),
+  'queue.close': own(),
 
-  'message.accept': own([call]),
-  'message.reject': own([null]),
-  'leasedMessage.reject': own([null, call]),
-  'leasedMessage.extend': own([call]),
+  'message.accept': own(call),
+  'message.reject': own(null),
+  'leasedMessage.reject': own(null, call),
+  'leasedMessage.extend': own(call),
 } satisfies Record<string, Signature>;
 
 /** Every public method begins with this. See `checkSignature`. */
@@ -254,5 +210,5 @@ export function checkArguments(
   scope: Scope,
 ): void {
   scope.checkCaller?.(method);
-  checkSignature(method, signatures[method], args, scope);
+  checkSignature(method, signatures[method], args);
 }

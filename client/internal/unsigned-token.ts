@@ -13,7 +13,7 @@ const shape: ShapeOf<KvUser> = {
 /** Returns the token for the argument of `Kv.asUser`. Throws `TypeError`. */
 export function unsignedTokenOf(user: KvUser | string, now: number): string {
   if (typeof user === 'string') return user.trim();
-  checkSignature('kv.asUser', { parameters: [shape] }, [user], { strict: true });
+  checkSignature('kv.asUser', { parameters: [shape] }, [user]);
   // A JavaScript caller may pass nothing.
   const given = { ...user };
   const options = { ...given, database: 'default', expireIn: given.expireIn ?? expireInMax };

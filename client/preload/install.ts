@@ -1,12 +1,16 @@
-/** What both preloads do: replace `Deno.openKv`, and on request `Deno.cron`, here and in every Worker. */
-import { isError } from '../../base/realms.ts';
-import { cron } from '../deno-kv/members.ts';
-import { processVariable } from '../deno-kv/variables.ts';
+/** What both preloads do: replace `Deno.openKv` and `Deno.cron`, here and in every Worker. */
+import { isError, toObject } from '../../base/realms.ts';
+import { notApplied } from '../core/errors.ts';
+import type { Cron } from '../deno-kv/cron.ts';
+import { openClient } from '../deno-kv/open.ts';
+import { processVariable, requireVariable } from '../deno-kv/variables.ts';
 import { deno } from '../internal/deno-runtime.ts';
 import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
 import { denoUrlOf } from '../internal/environment.ts';
 import type { Kv } from '../kv.ts';
 import { openUrl } from '../open-kv.ts';
+import { addAdvice } from './advice.ts';
+import { preloadedCron } from './cron.ts';
 import { preloadInWorkers } from './workers.ts';
 
 type Preload = {
@@ -31,15 +35,11 @@ function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
   return runtime.openKv !== undefined;
 }
 
-/** Rethrows Deno's error, which names an untrusted certificate but no remedy. */
 function adviseOnCertificate(error: unknown): never {
-  if (
+  const isUntrusted =
     isError(error) &&
-    /peer certificate: .*(?:UnknownIssuer|BadSignature|CaUsedAsEndEntity)/.test(error.message)
-  ) {
-    const message = `${error.message}; set DENO_CERT to the PEM file of the server's CA`;
-    Object.assign(error, { stack: error.stack?.replace(error.message, () => message), message });
-  }
+    /peer certificate: .*(?:UnknownIssuer|BadSignature|CaUsedAsEndEntity)/.test(error.message);
+  if (isUntrusted) addAdvice(error, "set DENO_CERT to the PEM file of the server's CA");
   throw error;
 }
 
@@ -48,35 +48,48 @@ export function install(
   { entry, adapt, takesOptions, ...options }: Preload,
 ): void {
   const openWithDeno = runtime.openKv;
-
   const env = processVariable;
+  const useForCron = runsCronOnce() ? installCron(runtime) : undefined;
 
   async function openKv(path?: unknown, ...more: unknown[]): Promise<object> {
     const url = denoUrlOf(path, env);
     if (url === undefined) return await openWithDeno(path);
     const token = runtime.env.get('DENO_KV_ACCESS_TOKEN');
-    const kv = await openUrl(url, {
-      token,
-      env,
-      given: takesOptions ? more[0] : undefined,
-      ...options,
+    const given = takesOptions ? more[0] : undefined;
+    const open = (): Promise<Kv | undefined> => openUrl(url, { token, env, given, ...options });
+    const kv = await open();
+    if (kv === undefined) return await openWithDeno(path).catch(adviseOnCertificate);
+    // The jobs get a client of their own, because the program may close `kv`.
+    useForCron?.(async () => {
+      const own = await open();
+      if (own === undefined) throw notApplied('UNREACHABLE', 'the cluster does not respond');
+      return own;
     });
-    return kv === undefined ? await openWithDeno(path).catch(adviseOnCertificate) : adapt(kv);
+    return adapt(kv);
   }
 
   // `Deno.openKv` is a getter without a setter.
   Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
-  // Only Deno opens a local database, which has only one instance anyway.
-  const isLocal =
-    env('DENO_KV_DEFAULT_PATH') !== undefined && denoUrlOf(undefined, env) === undefined;
-  if (runsCronOnce() && !isLocal)
-    Object.defineProperty(runtime, 'cron', { value: cron, configurable: true });
   preloadInWorkers(runtime, entry);
 }
 
-/** A misspelt value would otherwise run each job in every instance. */
+/** Returns the function that takes each cluster that the program opens. The default database comes first. */
+function installCron(runtime: DenoRuntime): ((open: () => Promise<Kv>) => void) | undefined {
+  const { cron: own }: { cron?: Cron } = toObject(runtime);
+  const hasCluster =
+    processVariable('DENO_KV_DEFAULT_PATH') === undefined
+      ? processVariable('KVORUM_ENDPOINT') !== undefined
+      : denoUrlOf(undefined, processVariable) !== undefined;
+  if (own === undefined && !hasCluster) return undefined;
+  const { cron, useCluster } = preloadedCron(own, requireVariable);
+  if (hasCluster) useCluster(openClient);
+  Object.defineProperty(runtime, 'cron', { value: cron, configurable: true });
+  return useCluster;
+}
+
+/** A misspelt value would otherwise run a job of every instance in only one. */
 function runsCronOnce(): boolean {
-  const text = processVariable('KVORUM_CRON_ONCE') ?? 'false';
+  const text = processVariable('KVORUM_CRON_ONCE') ?? 'true';
   if (/^(?:true|1|false|0)$/i.test(text)) return /^[t1]/i.test(text);
   throw new TypeError(`KVORUM_CRON_ONCE must be true or false: received ${JSON.stringify(text)}`);
 }

@@ -1,7 +1,5 @@
 /** Notices the calls that a transaction's callback makes on its `Kv` in place of `tx` (A-13). */
 import type { Mutation } from '../../api/model/index.ts';
-import { isError } from '../../base/realms.ts';
-import { report, type Scope } from '../internal/arguments.ts';
 import type { CallerContext } from './caller-context.ts';
 
 /** Of the writes beside an attempt, this many are kept to explain a conflict. */
@@ -20,43 +18,26 @@ const adviceByMethod = /* @__PURE__ */ new Map([
   ['kv.deleteBlob', afterwards],
 ]);
 
-export type OutsideWrite = {
+/** A write that began and ended while a callback ran, in a runtime that cannot tell who calls. */
+type OutsideWrite = {
   readonly mutations: readonly Mutation[];
   /** The reads that the attempt had begun by then. Later reads see the write. */
   readonly readCount: number;
-  /** False if it is only known that the write began and ended while the callback ran. */
-  readonly isCertain: boolean;
 };
 
 /** One run of a callback. */
 export class CallbackRun {
   readonly writes: OutsideWrite[] = [];
-  /** The commits that the callback has surely made through `kv`. */
-  writeCount = 0;
-  /** What a strict client has refused. It fails the transaction, even if the callback caught it. */
+  /** The call that was refused. It fails the transaction, even if the callback caught it. */
   mistake: Error | undefined;
   /** The run in which this transaction began, perhaps that of another client. */
   outer: CallbackRun | undefined;
   /** These two are undefined once the callback has ended. */
   owner: Callbacks | undefined;
   countReads: (() => number) | undefined;
-
-  addWrite(
-    mutations: readonly Mutation[],
-    isCertain: boolean,
-    readCount = this.countReads?.(),
-  ): void {
-    if (isCertain) this.writeCount += 1;
-    if (this.writes.length < writesMax)
-      this.writes.push({ mutations, readCount: readCount ?? Infinity, isCertain });
-  }
 }
 
-/** The callbacks that a call comes from, or may come from. */
-export type Callers = { readonly runs: readonly CallbackRun[]; readonly isCertain: boolean };
-
 type CallbacksDeps = {
-  readonly scope: Scope;
   readonly context?: CallerContext | undefined;
   /** A callback may then vanish with its request, and so is no suspect. */
   readonly isolatesRequests: boolean;
@@ -113,40 +94,39 @@ export class Callbacks {
     }
   }
 
-  /** Returns undefined if the present call surely comes from no callback. */
-  callers(): Callers | undefined {
-    if (this.#activeCount === 0) return undefined;
-    const runs = [];
-    for (let run = this.#current(); run; run = run.outer) if (run.owner === this) runs.push(run);
-    if (runs.length > 0) return { runs, isCertain: true };
-    return this.#suspects.size > 0 ? { runs: [...this.#suspects], isCertain: false } : undefined;
+  /** The callbacks that the present call may come from, although `check` has let it pass. */
+  suspects(): readonly CallbackRun[] | undefined {
+    return this.#suspects.size > 0 ? [...this.#suspects] : undefined;
   }
 
-  /** Warns of a method that a callback should not call, or throws `TypeError` in a strict client. */
+  /** Throws `TypeError` for a method that a callback must not call. */
   check(method: string): void {
     const advice = this.#activeCount > 0 && this.#current() && adviceByMethod.get(method);
-    const callers = advice ? this.callers() : undefined;
-    if (callers?.isCertain !== true) return;
-    try {
-      const problem = `${method} is called in a transaction's callback, but is no part of the transaction, and runs again in each attempt`;
-      report(problem, this.#deps.scope, () => `; ${advice}`);
-    } catch (error) {
-      for (const run of callers.runs) run.mistake ??= isError(error) ? error : undefined;
-      throw error;
+    if (!advice) return;
+    let mistake: TypeError | undefined;
+    for (let run = this.#current(); run; run = run.outer) {
+      if (run.owner !== this) continue;
+      mistake ??= new TypeError(
+        `${method} is called in a transaction's callback, but is no part of the transaction, and would run again in each attempt; ${advice}`,
+      );
+      run.mistake ??= mistake;
     }
+    if (mistake) throw mistake;
   }
 
   /** Call this with every commit as it starts. */
   onWrite(
-    callers: Callers | undefined,
+    suspects: readonly CallbackRun[] | undefined,
     mutations: readonly Mutation[],
     ended: Promise<unknown>,
   ): void {
-    for (const run of callers?.runs ?? []) {
-      const readCount = run.countReads?.();
-      const addIfAwaited = (): void => run.countReads && run.addWrite(mutations, false, readCount);
-      if (callers?.isCertain === true) run.addWrite(mutations, true);
-      else ended.then(addIfAwaited, addIfAwaited);
+    for (const run of suspects ?? []) {
+      const readCount = run.countReads?.() ?? Infinity;
+      const addIfAwaited = (): void => {
+        if (run.countReads && run.writes.length < writesMax)
+          run.writes.push({ mutations, readCount });
+      };
+      ended.then(addIfAwaited, addIfAwaited);
     }
   }
 

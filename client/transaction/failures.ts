@@ -13,14 +13,12 @@ export type Subject = Readonly<Partial<Record<'key' | 'prefix' | 'start' | 'end'
 const namedMax = 3;
 const textLengthMax = 200;
 
-/** `writeCount` is the number of commits that the callback made through `kv`. */
 export function timeoutError(
   timeoutMs: number,
   conflicts: { readonly count: number; readonly last: readonly Subject[] },
-  writeCount: number,
 ): KvorumCallError {
   const { count, last } = conflicts;
-  const late = `the transaction did not finish within ${timeoutMs} ms, and ${written(writeCount)}`;
+  const late = `the transaction did not finish within ${timeoutMs} ms, and wrote nothing`;
   const error =
     count === 0
       ? notApplied('DEADLINE_EXCEEDED', late)
@@ -28,25 +26,16 @@ export function timeoutError(
           'TRANSACTION_CONFLICT',
           `${late}: ${count} of its attempts conflicted with other writes, the last on ${describe(last)}; read less, or raise timeoutMs`,
         );
-  // A retry would repeat those writes.
-  const retryable = error.retryable && writeCount === 0;
-  return Object.assign(error, { retryable, conflicts: last });
+  return Object.assign(error, { conflicts: last });
 }
 
-export function selfConflictError(subjects: readonly Subject[], writeCount: number): TypeError {
-  const advice = 'Write through tx, and pass tx to the functions that the callback calls';
+export function selfConflictError(subjects: readonly Subject[]): TypeError {
   return new TypeError(
-    writeCount > 0
-      ? `The transaction ${written(writeCount)}. It has read ${describe(subjects)}, which its own callback then changed through kv, so every attempt would conflict. ${advice}`
-      : `The transaction wrote nothing through tx. In each of its last attempts, this Kv changed ${describe(subjects)} while the callback ran. If the callback made these writes, all of them stay. ${advice}`,
+    `The transaction wrote nothing through tx. In each of its last attempts, this Kv changed ${describe(subjects)} while the callback ran. If the callback made these writes, all of them stay. Write through tx, and pass tx to the functions that the callback calls`,
   );
 }
 
-export function failedCondition(
-  conflict: Conflict,
-  readCount: number,
-  writeCount: number,
-): KvorumCallError {
+export function failedCondition(conflict: Conflict, readCount: number): KvorumCallError {
   const {
     failedChecks,
     missingEntries = [],
@@ -59,19 +48,13 @@ export function failedCondition(
     ...missingEntries.map((at) => `its mutation number ${at + 1} is setExpiry of an absent key`),
     ...outOfBounds.map((at) => `its mutation number ${at + 1} would put a counter out of bounds`),
   ];
-  return notApplied('CHECK_FAILED', `the transaction ${written(writeCount)}, because ${reason}`);
+  return notApplied('CHECK_FAILED', `the transaction wrote nothing, because ${reason}`);
 }
 
 /** A read that timed out reports an unknown outcome, but its transaction has written nothing. */
 export function asNotApplied(error: unknown): unknown {
   const isUnknown = error instanceof KvorumCallError && error.outcome === 'unknown';
   return isUnknown ? error.withOutcome('not-applied') : error;
-}
-
-function written(writeCount: number): string {
-  if (writeCount === 0) return 'wrote nothing';
-  const writes = writeCount === 1 ? 'write' : `${writeCount} writes`;
-  return `wrote nothing through tx (its callback's ${writes} through kv cannot be undone)`;
 }
 
 function describe(subjects: readonly Subject[]): string {

@@ -7,13 +7,12 @@ import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-c
 import { isUnavailable, KvorumCallError } from '../core/errors.ts';
 import { explainRefusedChecks, lacksViewsOrCounts } from './older-checks.ts';
 import { OutcomeUnknownError } from '../errors.ts';
-import { report } from '../internal/arguments.ts';
 import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
 import { spanOfCheck, touches } from '../internal/spans.ts';
 import type { KvCallOptions, KvTransactionOptions } from '../types.ts';
 import { Attempt, type Delivery } from './attempt.ts';
-import type { Callers } from './callbacks.ts';
+import type { CallbackRun } from './callbacks.ts';
 import { asNotApplied, failedCondition, selfConflictError, timeoutError } from './failures.ts';
 import type { Conflict, Subject } from './failures.ts';
 import { checksOfCommit, rangeOfCheck } from './read-set.ts';
@@ -49,8 +48,8 @@ export class TransactionRun<T> {
   readonly #limits: KvCallOptions | undefined;
   readonly #timeoutMs: number;
   readonly #deadline: number;
-  /** The callbacks in which this transaction began. */
-  readonly #callers: Callers | undefined;
+  /** The callbacks in which this transaction may have begun. */
+  readonly #suspects: readonly CallbackRun[] | undefined;
   #conflicts: { readonly count: number; readonly last: readonly Subject[] } = {
     count: 0,
     last: [],
@@ -65,8 +64,6 @@ export class TransactionRun<T> {
   #pauses = 0;
   #suspicions = 0;
   #place: Place | undefined;
-  #attempt: Attempt | undefined;
-  #earlierWriteCount = 0;
   /** The deliveries of each commit that failed. */
   readonly #unsettled: Delivery[] = [];
 
@@ -80,7 +77,7 @@ export class TransactionRun<T> {
     this.#callback = callback;
     this.#isReadOnly = options.readOnly === true;
     this.#wantsView = this.#isReadOnly;
-    this.#callers = calls.callbacks.callers();
+    this.#suspects = calls.callbacks.suspects();
     if (timeoutMs !== undefined || signal) {
       this.#limits = { ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
     }
@@ -93,9 +90,7 @@ export class TransactionRun<T> {
       return await this.#repeat();
     } catch (error) {
       // Created here, so that the stack has the caller.
-      throw error === timeUp
-        ? timeoutError(this.#timeoutMs, this.#conflicts, this.#writeCount)
-        : error;
+      throw error === timeUp ? timeoutError(this.#timeoutMs, this.#conflicts) : error;
     } finally {
       this.#place?.leave(this.#hasOnlyRead);
     }
@@ -111,8 +106,6 @@ export class TransactionRun<T> {
         isReadOnly: this.#isReadOnly,
         wantsView: this.#wantsView,
       });
-      this.#earlierWriteCount = this.#writeCount;
-      this.#attempt = attempt;
       this.#place?.renew();
       let result: Result<T> | Conflict;
       try {
@@ -169,26 +162,22 @@ export class TransactionRun<T> {
     };
   }
 
-  /** Throws if the callback's own write through `kv` caused the conflict: another attempt would repeat that write (A-13). */
+  /** Throws if the callback's own write through `kv` seems to cause the conflicts: another attempt would repeat that write (A-13). */
   async #refuseSelfConflict(attempt: Attempt, failed: readonly ClientCheck[]): Promise<void> {
-    for (const isCertain of [true, false]) {
-      for (const check of failed) {
-        const position = attempt.reads.checks.indexOf(check);
-        const mutations = attempt.callback.writes
-          .filter((write) => write.isCertain === isCertain && write.readCount > position)
-          .flatMap((write) => write.mutations);
-        if (!(await this.#untilDeadline(() => attempt.isChangedBy(check, mutations)))) continue;
-        if (!isCertain && ++this.#suspicions < suspicionsMax) return;
-        throw selfConflictError([attempt.subjectOf(check)], isCertain ? this.#writeCount : 0);
-      }
+    for (const check of failed) {
+      const position = attempt.reads.checks.indexOf(check);
+      const mutations = attempt.callback.writes
+        .filter((write) => write.readCount > position)
+        .flatMap((write) => write.mutations);
+      if (!(await this.#untilDeadline(() => attempt.isChangedBy(check, mutations)))) continue;
+      if (++this.#suspicions < suspicionsMax) return;
+      throw selfConflictError([attempt.subjectOf(check)]);
     }
     this.#suspicions = 0;
   }
 
   /** Returns the checks of what the attempt both reads and writes. Transactions that only read it do not disturb each other. */
   #contested({ mutations }: Attempt, checks: readonly ClientCheck[]): readonly ClientCheck[] {
-    // The outer transaction may be first in the line.
-    if (this.#callers?.isCertain === true) return [];
     return checks.filter((check) => {
       const span = spanOfCheck(check);
       return mutations.some((mutation) => touches(mutation, span));
@@ -209,8 +198,7 @@ export class TransactionRun<T> {
   /** A new transaction must not overtake those that wait in line, so it gives way instead of committing. */
   #giveWay(attempt: Attempt): Conflict | undefined {
     const { rivals } = this.#calls;
-    if (!rivals || rivals.isEmpty || this.#place || attempt.callback.writeCount > 0)
-      return undefined;
+    if (!rivals || rivals.isEmpty || this.#place) return undefined;
     const { checks } = attempt.reads;
     const [check] = this.#contested(
       attempt,
@@ -242,7 +230,7 @@ export class TransactionRun<T> {
     if (readFailure) return { error: asNotApplied(readFailure) };
     if ('error' in result) return result;
     if (lateUse) return { error: lateUse };
-    if (isUnawaited) report(unawaitedRead, this.#calls.scope, () => '; is an await missing?');
+    if (isUnawaited) throw new TypeError(`${unawaitedRead}; is an await missing?`);
     return result;
   }
 
@@ -257,7 +245,7 @@ export class TransactionRun<T> {
     if (isInView && !attempt.hasWrites) {
       const failedChecks = await this.#untilDeadline(() => attempt.findFailed(conditions, true));
       if (failedChecks.length === 0) return result;
-      return { error: failedCondition({ failedChecks }, 0, this.#writeCount) };
+      return { error: failedCondition({ failedChecks }, 0) };
     }
     const checks = reads.checks.concat(conditions);
     let conflict: Conflict | undefined;
@@ -281,7 +269,7 @@ export class TransactionRun<T> {
     if (conflict === undefined) return result;
     const isCondition = (at: number): boolean => at >= reads.checks.length && at < checks.length;
     if (!conflict.failedChecks.every(isCondition)) return conflict;
-    return { error: failedCondition(conflict, reads.checks.length, this.#writeCount) };
+    return { error: failedCondition(conflict, reads.checks.length) };
   }
 
   async #commit(attempt: Attempt, checks: readonly ClientCheck[]): Promise<Conflict | undefined> {
@@ -302,7 +290,7 @@ export class TransactionRun<T> {
     for (const [, on] of deliveries) on.begun();
     try {
       const committing = this.#calls.commit(write, limits, attempt.reads.checks.length);
-      this.#calls.callbacks.onWrite(this.#callers, mutations, committing);
+      this.#calls.callbacks.onWrite(this.#suspects, mutations, committing);
       outcome = await committing;
       if (outcome.kind === 'committed') attempt.onCommitted(outcome.versionstamp);
       this.#hasTurn = (write.turn?.keepMs ?? 0) > 0;
@@ -367,11 +355,6 @@ export class TransactionRun<T> {
     const leftMs = this.#deadline - this.#calls.clock.monotonic();
     if (leftMs <= 0) throw timeUp;
     return leftMs;
-  }
-
-  /** The commits that the callback has made through `kv`. */
-  get #writeCount(): number {
-    return this.#earlierWriteCount + (this.#attempt?.callback.writeCount ?? 0);
   }
 }
 

@@ -14,7 +14,6 @@ import { encodeEnqueue, planEnqueue, undeliveredParts } from '../internal/enqueu
 import { toEntriesMaybe, toEntry, toEntryMaybe, toKeyEntry } from '../internal/entries.ts';
 import { planExpiry } from '../internal/expiry.ts';
 import { badArgument, checkKeys, encodeReadKey } from '../internal/keys.ts';
-import { report } from '../internal/arguments.ts';
 import { checkArguments } from '../internal/signatures.ts';
 import { KvU64 } from '../kv-u64.ts';
 import { copySelector, KvListIterator, rangeOf } from '../list-iterator.ts';
@@ -73,12 +72,7 @@ export class KvTransaction {
   /** Catches `const { value } = await tx.increment(key)`. @internal */
   get value(): undefined {
     if (this.#attempt.callback.countReads === undefined) return undefined;
-    report(
-      'the writes of a transaction have no result',
-      this.#calls.scope,
-      () => '; read the key with tx.get',
-    );
-    return undefined;
+    throw new TypeError('the writes of a transaction have no result; read the key with tx.get');
   }
 
   /** Reads one entry. An entry that this transaction has set has the versionstamp `ffffffffffffffffffff` until the commit. */

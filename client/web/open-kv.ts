@@ -7,10 +7,11 @@ import { SeenCommits } from '../core/streams/seen-commits.ts';
 import type { KvCachedTokenFunction, KvTokenFunction } from '../core/token-function.ts';
 import type { ClientChannel } from '../core/transport.ts';
 import { Calls } from '../internal/calls.ts';
-import { isAbsent, report, type ShapeOf } from '../internal/arguments.ts';
+import { isAbsent, type ShapeOf } from '../internal/arguments.ts';
 import { opensNow } from '../internal/markers.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
 import type { AccessOptions, Location } from '../internal/settings.ts';
+import { warnOnce } from '../internal/warn-once.ts';
 import { Kv } from '../kv.ts';
 import { callerContext } from '../transaction/caller-context.ts';
 import { cacheModes } from './fetch-cache.ts';
@@ -57,9 +58,8 @@ function openNow(...args: readonly unknown[]): Kv {
   const endpoints = settings.endpoints?.filter((url) => url !== '') ?? [];
   if (!endpoints[0] || !token) throw new TypeError('openKv needs { endpoints: [url], token }');
   if (settings.tls) {
-    report(
+    throw new TypeError(
       'openKv: the web client cannot use tls; make the runtime trust the CA, as with NODE_EXTRA_CA_CERTS or DENO_CERT',
-      settings,
     );
   }
   const fetching = readFetchOptions(settings);
@@ -73,16 +73,11 @@ function openNow(...args: readonly unknown[]): Kv {
   if (database) fields.push(['kvorum-database', database]);
   // Otherwise a page with only live lists would stay empty without a word.
   const connection = new Connection(clock, ({ message }) => {
-    if (isBrowser()) report(`cannot connect: ${message}`, {});
+    if (isBrowser()) warnOnce(`cannot connect: ${message}`);
   });
   connection.warning = warning;
   const shared = { clock, connection, isolatesRequests };
-  const user = new CurrentUser(token, {
-    ...shared,
-    timeoutMs,
-    followUser: settings.followUser,
-    onOtherUser: (problem) => report(problem, settings),
-  });
+  const user = new CurrentUser(token, { ...shared, timeoutMs });
   const seen = new SeenCommits(clock, monotonic);
   const openChannel = (url: string): ClientChannel =>
     fetchChannel(url, fields, endpoints.length > 1, clock, fetching);
@@ -93,7 +88,7 @@ function openNow(...args: readonly unknown[]): Kv {
       { ...shared, tokens, seen, openChannel },
     );
     const runtime = { codec, random, callerContext, sender: keyedSender };
-    return new Calls({ ...settings, timeoutMs }, { ...shared, ...runtime, client, user, reopen });
+    return new Calls({ timeoutMs }, { ...shared, ...runtime, client, user, reopen });
   };
   return new Kv(reopen());
 }

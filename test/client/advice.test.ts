@@ -1,10 +1,10 @@
 /** A newcomer's mistakes get an error that says what to do, from every method. */
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv, type Kv } from '../../client/index.ts';
 
 let kv: Kv;
 beforeAll(async () => {
-  kv = await openKv(':memory:', { strict: true });
+  kv = await openKv(':memory:');
 });
 afterAll(async () => await kv[Symbol.asyncDispose]());
 
@@ -65,13 +65,8 @@ test.each(['user:', 1, { id: 1 }, null])('%j as a prefix or bound', async (key) 
     expect(await failureOf(call)).toMatch(/^TypeError: .*a key is an array/);
 });
 
-test('a list of a string warns, and reads its characters as Deno does', async () => {
-  using warn = vi.spyOn(console, 'warn').mockReturnValue();
-  await using lenient = await openKv(':memory:');
-  await lenient.set(['a', 'b', 1], 'found');
-  expect((await lenient.list({ prefix: 'ab' as never }).next()).value?.value).toBe('found');
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('a key is an array')]]);
-  expect(() => lenient.list('ab' as never)).toThrow('{ prefix: ["users"] }');
+test('a string in place of a selector', () => {
+  expect(() => kv.list('ab' as never)).toThrow('{ prefix: ["users"] }');
 });
 
 test('a large value or message', async () => {

@@ -10,7 +10,7 @@ const rights = { subject: 'ada', read: [own, ['products']], write: [own] };
 const denied = { code: 'PERMISSION_DENIED' };
 
 async function open() {
-  const kv = await openKv(':memory:', { strict: true });
+  const kv = await openKv(':memory:');
   onTestFinished(() => kv[Symbol.asyncDispose]());
   return kv;
 }

@@ -6,7 +6,7 @@ import { openKv } from '../../client/index.ts';
 import { KeyPrefixes } from '../../service/access/key-prefixes.ts';
 
 async function open() {
-  const kv = await openKv(':memory:', { strict: true });
+  const kv = await openKv(':memory:');
   onTestFinished(() => kv[Symbol.asyncDispose]());
   return kv;
 }

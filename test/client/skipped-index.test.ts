@@ -1,35 +1,24 @@
 /** Ranges that start or end inside an index, and reach beyond it (Y-7). */
-import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
+import { Kv as DenoKv } from '../../client/deno-kv.ts';
 import { openKv } from '../../client/index.ts';
 
 const kv = await openKv(':memory:');
-const strict = await openKv(':memory:', { strict: true });
-for (const each of [kv, strict]) {
-  await each.set(['users', 1], { age: 30 });
-  await each.createIndex('by_age', { on: ['users'], fields: ['age'] });
-}
-const warnings: string[] = [];
-beforeEach(() => {
-  warnings.length = 0;
-  vi.spyOn(console, 'warn').mockImplementation((text) => warnings.push(text));
-});
-afterAll(async () => {
-  vi.restoreAllMocks();
-  for (const each of [kv, strict]) await each[Symbol.asyncDispose]();
-});
+await kv.set(['users', 1], { age: 30 });
+await kv.createIndex('by_age', { on: ['users'], fields: ['age'] });
+afterAll(() => kv[Symbol.asyncDispose]());
 
 const reads = {
-  list: (range) => strict.list(range).next(),
-  'an eventual list': (range) =>
-    strict.list(range, { consistency: 'eventual', reverse: true }).next(),
-  listKeys: (range) => strict.listKeys(range).next(),
-  count: (range) => strict.count(range),
-  watchList: (range) => strict.watchList(range).getReader().read(),
-  'tx.list': (range) => strict.transaction((tx) => tx.list(range).next()),
-  'tx.count': (range) => strict.transaction((tx) => tx.count(range)),
+  list: (range) => kv.list(range).next(),
+  'an eventual list': (range) => kv.list(range, { consistency: 'eventual', reverse: true }).next(),
+  listKeys: (range) => kv.listKeys(range).next(),
+  count: (range) => kv.count(range),
+  watchList: (range) => kv.watchList(range).getReader().read(),
+  'tx.list': (range) => kv.transaction((tx) => tx.list(range).next()),
+  'tx.count': (range) => kv.transaction((tx) => tx.count(range)),
 };
 
-test.each(Object.entries(reads))('a strict client refuses such a range in %s', async (_, read) => {
+test.each(Object.entries(reads))('the client refuses such a range in %s', async (_, read) => {
   for (const range of [
     { start: ['by_age', 18], end: ['z'] },
     { start: ['by_age'], end: ['z'] },
@@ -48,9 +37,11 @@ test.each(Object.entries(reads))('a strict client refuses such a range in %s', a
     await read(range);
 });
 
-test('another client warns once, and returns the stored entries', async () => {
-  const range = { start: ['by_age', 18], end: ['z'] };
-  expect((await kv.list(range).next()).value?.key).toEqual(['users', 1]);
-  expect(await kv.count(range)).toBe(1);
-  expect(warnings).toEqual([expect.stringContaining('give its name as the prefix too')]);
+test("Deno's API pages through the database by ranges, and warns once", async () => {
+  using warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const denoKv = new DenoKv(kv);
+  const keysOf = (range) => Array.fromAsync(denoKv.list(range, { batchSize: 1 }), ({ key }) => key);
+  expect(await keysOf({ start: [], end: ['by_age', 65] })).toEqual([]);
+  expect(await keysOf({ start: ['by_age', 65], end: [true] })).toEqual([['users', 1]]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('give its name as the prefix too')]]);
 });

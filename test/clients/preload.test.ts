@@ -64,8 +64,7 @@ test('kvorum/deno has transactions', async () => {
 test('a program cannot tell kvorum/preload from a local database', async () => {
   // In a local database that write races with the close.
   const result = { ...local, 'a write just before close': 'true' };
-  const stderr = expect.stringMatching(/^kvorum: enqueue: [^\n]*"deduplicationKey"[^\n]*\n$/);
-  expect(await run('strict', { preload: 'preload.js' })).toEqual({ result, stderr });
+  expect(await run('strict', { preload: 'preload.js' })).toEqual({ result, stderr: '' });
 });
 
 test("Kvorum's client reads what any client wrote, and any client reads what it wrote", async () => {

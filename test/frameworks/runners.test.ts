@@ -112,7 +112,7 @@ test.each(runners)(
 
 const inPage = `test('a user of both clients', async () => {
   const [{ openKv }, web, { signToken }] = await Promise.all(['kvorum', 'kvorum-web', 'kvorum/token'].map(load));
-  const kv = await openKv(':memory:', { strict: true });
+  const kv = await openKv(':memory:');
   const own = ['users', 'é'];
   const ada = await kv.asUser(await signToken(${makeKey('any').privateKey}, { database: 'a', subject: 'ada', expireIn: 6e5, read: [own], write: [own] }));
   const value = { at: new Date(1), bytes: Uint8Array.of(1), list: ['é'] };

@@ -1,4 +1,4 @@
-/** Drives a client with `followUser` through random tokens, failures, sign-outs and changes of user (U-8). */
+/** Drives a client through random tokens, failures, sign-outs and changes of user (U-8). */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pause } from '../../../base/clock.ts';
@@ -20,8 +20,7 @@ const step = fc.oneof(
 );
 
 /** Returns what went wrong. */
-async function run(steps, options) {
-  const node = new TokenNode();
+async function run(steps, options, node = new TokenNode()) {
   const { clock } = node;
   const page: { user: string | null; mode: string } = { user: 'ada', mode: 'working' };
   const ask = async () => {
@@ -50,7 +49,7 @@ async function run(steps, options) {
   for (const { kind, user, tells, mode, ms } of steps) {
     if (kind === 'session') page.user = user;
     if (tells === 'renewToken') kv.renewToken().catch(() => undefined);
-    if (tells === 'reset' && options.followUser) kv.user.reset();
+    if (tells === 'reset') kv.user.reset();
     if (kind === 'route') page.mode = mode;
     if (kind === 'write') kv.set([BigInt(authors.push(kv.user.id))], 1).catch(() => undefined);
     if (kind === 'mount') mount();
@@ -79,7 +78,7 @@ async function run(steps, options) {
 test('no page or write of one user reaches another, and every hook ends with data or a lasting cause', async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 40, size: 'max' });
   const property = fc.property(steps, fc.boolean(), async (drawn, usesSessions) => {
-    expect(await run(drawn, { followUser: true, usesSessions })).toEqual([]);
+    expect(await run(drawn, { usesSessions })).toEqual([]);
   });
   await fc.assert(property, { seed: 8, numRuns: 200 });
 });
@@ -91,5 +90,13 @@ test('the checks catch a client that does not follow its user', async () => {
     { kind: 'session', user: 'bob' },
     { kind: 'write' },
   ];
-  expect(await run(steps, { followUser: false })).toContain('a write of ada ran for bob');
+  // The client believes that every token is ada's.
+  const node = new TokenNode();
+  const issue = node.issue.bind(node);
+  node.issue = (lifetimeMs, user = '') => {
+    const token = issue(lifetimeMs, 'ada');
+    node.valid.set(token, { ...node.valid.get(token), user });
+    return token;
+  };
+  expect(await run(steps, {}, node)).toContain('a write of ada ran for bob');
 });

@@ -7,9 +7,6 @@ import { TokenNode } from './token-node.ts';
 
 const gone = { code: 'UNAUTHENTICATED', outcome: 'not-applied' };
 const down = () => Promise.reject(new Error('HTTP status 502'));
-const refuse = () => {
-  throw new TypeError('strict');
-};
 
 function setUp(options = {}, lifetimeMs = 600_000) {
   const node = new TokenNode();
@@ -28,41 +25,29 @@ function setUp(options = {}, lifetimeMs = 600_000) {
   return { node, clock: node.clock, ask, signIn, kv, states, observe, show };
 }
 
-test.each([false, true])(
-  'null drops the token and the data (followUser: %s)',
-  async (followUser) => {
-    const { node, clock, signIn, kv, show } = setUp({ followUser });
-    const shown = show();
-    const stream = kv.watch([['a']]).getReader();
-    await node.settle(stream.read());
-    expect(shown().value).toBe('ada');
-    signIn(null);
-    expect(await node.settle(kv.renewToken(), 0)).toMatchObject({ code: 'UNAUTHENTICATED' });
-    expect(kv.user).toMatchObject({ state: 'signed-out', id: undefined, error: gone });
-    expect(shown()).toMatchObject({ value: undefined, isLoading: false, error: gone });
-    expect(await node.settle(kv.set(['a'], 1), 3000)).toMatchObject(gone);
-    expect(await node.settle(stream.read(), 1000)).toMatchObject(gone);
-    expect(node.applied).toEqual([]);
-
-    signIn('ada');
-    await clock.advance(2500);
-    expect([kv.user.state, shown().value, shown().error]).toEqual(['signed-in', 'ada', undefined]);
-  },
-);
-
-test('a stream outlasts a null of a moment', async () => {
-  const { node, ask, kv } = setUp({}, 4000);
+test('null drops the token and the data', async () => {
+  const { node, clock, signIn, kv, show } = setUp();
+  const shown = show();
   const stream = kv.watch([['a']]).getReader();
   await node.settle(stream.read());
-  ask.mockReturnValueOnce(null).mockReturnValueOnce(null);
-  for (let count = 0; count < 8; count += 1)
-    expect(await node.settle(stream.read(), 2000)).toMatchObject({ done: false });
+  expect(shown().value).toBe('ada');
+  signIn(null);
+  expect(await node.settle(kv.renewToken(), 0)).toMatchObject({ code: 'UNAUTHENTICATED' });
+  expect(kv.user).toMatchObject({ state: 'signed-out', id: undefined, error: gone });
+  expect(shown()).toMatchObject({ value: undefined, isLoading: false, error: gone });
+  expect(await node.settle(kv.set(['a'], 1), 3000)).toMatchObject(gone);
+  expect(await node.settle(stream.read(), 1000)).toMatchObject(gone);
+  expect(node.applied).toEqual([]);
+
+  signIn('ada');
+  await clock.advance(2500);
+  expect([kv.user.state, shown().value, shown().error]).toEqual(['signed-in', 'ada', undefined]);
 });
 
 test.each([false, true])(
   "another user fails the former user's work (sessions: %s)",
   async (usesSessions) => {
-    const { node, signIn, kv, states, observe, show } = setUp({ followUser: true, usesSessions });
+    const { node, signIn, kv, states, observe, show } = setUp({ usesSessions });
     observe();
     const shown = show();
     await node.settle(kv.set([1n], 1));
@@ -98,7 +83,7 @@ test.each([false, true])(
 );
 
 test('a write that waited for a token when the user changed is known not to be applied', async () => {
-  const { node, clock, signIn, kv } = setUp({ followUser: true }, 4000);
+  const { node, clock, signIn, kv } = setUp({}, 4000);
   await node.settle(kv.get(['a']));
   await clock.advance(5000);
   signIn('bob');
@@ -107,39 +92,24 @@ test('a write that waited for a token when the user changed is known not to be a
 });
 
 test('a slow renewal does not bring back a user who has gone', async () => {
-  for (const followUser of [false, true]) {
-    const { node, clock, ask, signIn, kv } = setUp({ followUser });
-    await node.settle(kv.get(['a']));
-    ask.mockImplementationOnce(() => pause(clock, 500).then(() => node.issue(600_000, 'ada')));
-    void node.settle(kv.renewToken(), 0);
-    signIn(null);
-    await node.settle(kv.renewToken(), 1000);
-    expect(kv.user.state).toBe('signed-out');
-  }
+  const { node, clock, ask, signIn, kv } = setUp();
+  await node.settle(kv.get(['a']));
+  ask.mockImplementationOnce(() => pause(clock, 500).then(() => node.issue(600_000, 'ada')));
+  void node.settle(kv.renewToken(), 0);
+  signIn(null);
+  await node.settle(kv.renewToken(), 1000);
+  expect(kv.user.state).toBe('signed-out');
 });
 
-test('reset drops the user at once, and needs followUser', async () => {
-  const { node, ask, signIn, kv } = setUp({ followUser: true });
+test('reset drops the user at once, and needs a function', async () => {
+  const { node, ask, signIn, kv } = setUp();
   await node.settle(kv.set([1n], 1));
   signIn('bob');
   kv.user.reset();
   expect(kv.user).toMatchObject({ state: 'waiting', id: undefined });
   await node.settle(kv.set([2n], 1));
   expect([node.writers, ask.mock.lastCall]).toEqual([['ada', 'bob'], [true]]);
-  expect(setUp().kv.user.reset).toThrow('needs the option followUser');
-  expect(() => node.open('stored', { followUser: true })).toThrow('needs a function');
-});
-
-test('a strict client without followUser goes on as the first user, and says so', async () => {
-  const { node, clock, signIn, kv, show } = setUp({ onOtherUser: refuse }, 20_000);
-  const shown = show();
-  await node.settle(kv.get(['a']));
-  signIn('bob');
-  await node.settle(kv.renewToken());
-  await node.settle(kv.set([1n], 1));
-  expect([kv.user.state, kv.user.id, node.writers]).toEqual(['other-user', 'ada', ['ada']]);
-  await clock.advance(30_000);
-  expect(shown()).toMatchObject({ value: undefined, error: gone });
+  expect(node.open('stored').kv.user.reset).toThrow('needs a function');
 });
 
 test.each([
@@ -186,7 +156,7 @@ test.each([
   ['fails', down],
   ['hangs', () => new Promise(() => undefined)],
 ])("after reset, a fresh call that %s does not bring the cache's user back", async (_, fault) => {
-  const { node, ask, kv } = setUp({ followUser: true });
+  const { node, ask, kv } = setUp();
   await node.settle(kv.get(['a']));
   const cached = node.issue(600_000, 'ada');
   ask.mockImplementation((fresh) => (fresh ? node.issue(600_000, 'bob') : cached));
@@ -197,7 +167,7 @@ test.each([
 });
 
 test('a write whose response was lost stays unknown when the user goes during its renewal', async () => {
-  const { node, clock, ask, kv } = setUp({ followUser: true }, 4000);
+  const { node, clock, ask, kv } = setUp({}, 4000);
   await node.settle(kv.get(['a']));
   ask.mockImplementation(down);
   node.isLost = () => node.applied.length > 0;
@@ -208,7 +178,7 @@ test('a write whose response was lost stays unknown when the user goes during it
 });
 
 test('a page whose every token is refused asks seldom, and recovers', async () => {
-  const { node, clock, ask, signIn, kv, show } = setUp({ followUser: true });
+  const { node, clock, ask, signIn, kv, show } = setUp();
   ask.mockImplementation(() => node.issue(-1000, 'ada'));
   const shown = show();
   await clock.advance(1700);

@@ -2,7 +2,6 @@
 import { expect, test, vi } from 'vitest';
 import { notApplied } from '../../../client/core/errors.ts';
 import { isOtherUser } from '../../../client/core/token-claims.ts';
-import { TokenSource } from '../../../client/core/token-source.ts';
 import { entryStore } from '../../../client/react/stores.ts';
 import { encodeToken } from '../../support/signing.ts';
 import { TokenNode } from './token-node.ts';
@@ -128,29 +127,14 @@ test('a token function that hangs ends neither in a hang nor in another error', 
   });
 });
 
-test.each([true, false])(
-  'a token of another user is reported, and refused if that throws: %s',
-  async (isStrict) => {
-    const node = new TokenNode();
-    const tokens = ['ada', 'ada', 'bob'].map((user) => node.issue(600_000, user));
-    const onOtherUser = vi.fn<(...args: never[]) => unknown>(() => {
-      if (isStrict) throw new TypeError('strict');
-    });
-    let asked = 0;
-    const source = new TokenSource(() => tokens[asked++], {
-      clock: node.clock,
-      timeoutMs: 1000,
-      onOtherUser,
-    });
-    for (let count = 0; count < 2; count += 1) await source.renew(1000);
-    expect(onOtherUser).not.toHaveBeenCalled();
-    const code = await source.renew(1000).catch((error) => error.code);
-    expect([code, source.latest]).toEqual(
-      isStrict ? ['UNAUTHENTICATED', tokens[1]] : [undefined, tokens[2]],
-    );
-    expect(onOtherUser).toHaveBeenCalledOnce();
-  },
-);
+test('a token without a subject, or for another database, is not that of the same user', () => {
+  const [ada, elsewhere, nobody] = [{ sub: 'ada' }, { sub: 'ada', aud: 'blog' }, {}].map((claims) =>
+    encodeToken({}, { aud: 'shop', ...claims }),
+  );
+  for (const other of [elsewhere, nobody, 'stored'])
+    expect([isOtherUser(ada, other), isOtherUser(other, ada)]).toEqual([true, true]);
+  expect(isOtherUser('stored', 'its successor')).toBe(false);
+});
 
 test("the issuer tells users apart, unless the token has a signing key's prefixes", () => {
   const pairs = [{}, { read: [] }].map((claims) =>

@@ -72,6 +72,7 @@ test('calls that are refused together share one slow renewal', async () => {
 
 const unavailable = { code: 'TOKEN_UNAVAILABLE' };
 const malformed = { ...unavailable, cause: { name: 'TypeError' } };
+const unsigned = `head.${btoa('{"sub":"ada"}')}.wrong`;
 const refused = { code: 'UNAUTHENTICATED', retryable: false };
 
 describe.each<[string, (node: TokenNode) => unknown, object]>([
@@ -81,7 +82,7 @@ describe.each<[string, (node: TokenNode) => unknown, object]>([
   ['returns a page', () => '<h1>Bad Gateway</h1>', malformed],
   ['returns a blank', () => '\n', malformed],
   ['returns null', () => null, refused],
-  ['repeats a wrong token', () => 'wrong', refused],
+  ['repeats a wrong token', () => unsigned, refused],
   ['returns expired tokens', (node) => node.issue(-1, 'ada'), refused],
 ])('a function that %s', (name, bad, error) => {
   test.each([false, true])('fails a write in time (sessions: %s)', async (usesSessions) => {
@@ -173,11 +174,11 @@ test('in a worker, a call does not depend on the renewal of a request that has e
 });
 
 describe.each([false, true])('with lost messages (sessions: %s)', (usesSessions) => {
-  test.each<[string, (count: number) => string | undefined, boolean]>([
-    ['of one subject', () => 'ada', false],
-    ['of changing subjects', (count) => `user${count % 3}`, true],
-    ['that are stored', () => undefined, true],
-  ])('tokens %s apply no write twice', async (_, subjectOf, hasUnknown) => {
+  test.each<[string, (count: number) => string | undefined, unknown[]]>([
+    ['of one subject', () => 'ada', [1]],
+    ['of changing subjects', (count) => `user${count % 3}`, [1, 'unknown']],
+    ['that are stored', () => undefined, [1, 'unknown']],
+  ])('tokens %s apply no write twice', async (name, subjectOf, outcomes) => {
     const { node, ask, kv } = setUp({ usesSessions });
     const random = seededRandom(7);
     ask.mockImplementation(() => node.issue(700, subjectOf(ask.mock.calls.length)));
@@ -200,6 +201,8 @@ describe.each([false, true])('with lost messages (sessions: %s)', (usesSessions)
       return times === 'unknown' ? length > 1 : length !== times;
     });
     expect(wrong).toEqual([]);
-    expect(new Set(reported)).toEqual(new Set(hasUnknown ? [1, 'unknown'] : [1]));
+    // A change of user fails a write that was not sent.
+    const isExpected = (times) => times !== 0 || !name.includes('changing');
+    expect(new Set(reported.filter(isExpected))).toEqual(new Set(outcomes));
   });
 });

@@ -1,11 +1,9 @@
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { accessShape, readSettings } from '../../../client/internal/settings.ts';
 import { resolveTarget } from '../../../client/target.ts';
 import { identity } from '../../support/tls/identities.ts';
 
 const tls = { ca: identity.cert };
-
-afterEach(() => vi.restoreAllMocks());
 
 test.each<[unknown[], object]>([
   [['a:1, b:2,'], { endpoints: ['a:1', 'b:2'] }],
@@ -17,6 +15,9 @@ test.each<[unknown[], object]>([
   [['http://a/x,y/shop'], { endpoints: ['http://a/x,y/shop'] }],
   [[new URL('http://a/shop')], { endpoints: ['http://a/shop'] }],
   [['./a,b', { timeoutMs: 5 }], { path: './a,b', timeoutMs: 5 }],
+  [['a:1', 0, ['a:1']], { endpoints: ['a:1'] }],
+  [['./a', 0, ['./a']], { path: './a' }],
+  [[{ path: './http://a' }], { path: './http://a' }],
   [['a:1', { accessToken: 't' }], { token: 't' }],
   [
     [{ endpoints: 'a:1', accessToken: 't' }, { database: 'shop' }],
@@ -30,40 +31,31 @@ test.each<[unknown[], object]>([
 
 test.each<[unknown[], string]>([
   [['a:1', { tls }], 'no endpoint uses TLS'],
-  [['http://a/shop', { tls: true }], 'no endpoint uses TLS'],
-  [['a:1', tls], 'clear text'],
-  [['a:1', { ssl: true }], 'clear text'],
-  [['a:1', 'hunter2'], 'another database'],
-  [['a:1', { tokne: 'hunter2' }], 'another database; did you mean token?'],
-  [['a:1', { authToken: 'hunter2' }], 'another database'],
+  [['http://a/shop', { tls: true }], 'instead of object'],
+  [['a:1', tls], '"ca" is unknown'],
+  [['http://a/?ssl=true'], 'clear text'],
+  [['a:1', 'hunter2'], 'not an object of options'],
+  [['a:1', { tokne: 'hunter2' }], 'did you mean token?'],
+  [['a:1', { authToken: 'hunter2' }], 'is unknown'],
   [['a:1', { token: 't', accessToken: 'hunter2' }], 'differ'],
   [[{ endpoints: 'a:1', token: 't' }, { token: 'hunter2' }], 'twice'],
   [['http://ada:hunter2@a/'], 'another database'],
   [['http://a/?database=shop'], 'another database'],
-  [['a:1', { db: 'shop' }], 'another database'],
-  [['a:1', { implementation: 'in-memory' }], 'another database'],
-  [[{ path: './a', endpoints: ['a:1'] }], 'another database'],
-  [['./a', { database: 'shop' }], 'another database'],
-  [['a:1', { env: { DENO_KV_ACCESS_TOKEN: 'hunter2' } }], 'may be for another server'],
+  [['a:1', { db: 'shop' }], 'is unknown'],
+  [['a:1', { implementation: 'in-memory' }], 'is unknown'],
+  [[{ path: './a', endpoints: ['a:1'] }], 'is unknown'],
+  [['./a', { database: 'shop' }], 'is unknown'],
+  [['a:1', { env: { DENO_KV_ACCESS_TOKEN: 'hunter2' } }], 'either endpoints or env'],
   [[{ env: { DENO_KV_ACCESS_TOKEN: 'hunter2' } }], 'no KVORUM_ENDPOINT'],
-  [['a:1', { timeout: 5, strict: true }], 'did you mean timeoutMs?'],
+  [['a:1', { timeout: 5 }], 'did you mean timeoutMs?'],
+  [['a:1', { env: 'production' }], 'instead of object'],
+  [['https://a:1', { tls: { servername: 'b' } }], 'is unknown'],
+  [['./a', { token: 'hunter2' }], 'is unknown'],
+  [[{ path: 'http://ada:hunter2@a/shop' }], 'begin a directory with ./'],
+  [[{ path: '127.0.0.1:4513' }], 'begin a directory with ./'],
 ])('arguments are refused, and no secret is quoted: %#', (args, text) => {
   expect(() => resolveTarget(...args)).toThrow(text);
   expect(() => resolveTarget(...args)).not.toThrow('hunter2');
-});
-
-test.each<[unknown[]]>([
-  [['a:1', 0]],
-  [['a:1', { debug: true }]],
-  [['a:1', { env: 'production' }]],
-  [['a:1', { token: 't', password: 'other' }]],
-  [['https://a:1', { tls: { servername: 'b' } }]],
-  [['./a', { token: 't' }]],
-])('%j causes one warning', (args) => {
-  const warn = vi.spyOn(console, 'warn').mockReturnValue();
-  resolveTarget(...args);
-  resolveTarget(...args);
-  expect(warn).toHaveBeenCalledTimes(1);
 });
 
 const read = (env: object, more?: object) =>

@@ -1,11 +1,7 @@
 import { afterAll, beforeEach, expect, test, vi } from 'vitest';
-
-// A warning appears once in a process, and an earlier test file may have caused it.
-vi.resetModules();
-const { openKv } = await import('../../../client/index.ts');
+import { openKv } from '../../../client/index.ts';
 
 const kv = await openKv(':memory:');
-const strict = await openKv(':memory:', { strict: true });
 const warnings: string[] = [];
 beforeEach(() => {
   warnings.length = 0;
@@ -13,7 +9,7 @@ beforeEach(() => {
 });
 afterAll(async () => {
   vi.restoreAllMocks();
-  for (const each of [kv, strict]) await each[Symbol.asyncDispose]();
+  await kv[Symbol.asyncDispose]();
 });
 
 /** Calls a method as JavaScript may. */
@@ -53,16 +49,14 @@ test.each<[keyof typeof targets, string, unknown[]]>([
   ['kv', 'increment', [['kept', 1], 1, { database: 'shop' }]],
 ])('%s.%s refuses %j', async (target, method, args) => {
   await kv.atomic().set(['kept', 1], 1).enqueue(1).enqueue(1, { topic: 'mail' }).commit();
-  await expect(call(targets[target], method, ...args)).rejects.toThrow(/, so the call|handler/);
+  await expect(call(targets[target], method, ...args)).rejects.toThrow(TypeError);
   const { value } = await kv.get(['kept', 1]);
   expect([value, await targets.unnamed.purge(), await targets.mail.purge()]).toEqual([1, 1, 1]);
 });
 
-test('options that a program shares among calls keep working', async () => {
-  const shared = { topic: 'shared', concurrency: 2, timeoutMs: 5000, limit: undefined };
-  await kv.enqueue(1, shared);
-  expect(await kv.queue({ ...shared, name: 'worker' } as never).purge(shared)).toBe(1);
-  expect(await call(kv, 'deleteRange', all, { consistency: 'strong' })).toMatchObject({ ok: true });
+test('the option strict selects nothing', async () => {
+  await using other = await openKv(':memory:', { strict: false });
+  await expect(call(other, 'set', ['a'], 1, { ttl: 60 })).rejects.toThrow('expireIn');
 });
 
 test.each<[string, unknown[], string]>([
@@ -72,20 +66,17 @@ test.each<[string, unknown[], string]>([
   ['createIndex', ['i', { on: ['u'], fields: ['e'], wait: false, uniqe: true }], 'mean unique?'],
   ['listKeys', [all, { reverse: 'true' }], 'the type string instead of boolean'],
   ['queue', ['mail', { concurrency: 1 }], 'argument 2 is unused'],
-])('%s warns once of %j, and refuses it if strict', async (method, args, text) => {
-  await call(kv, method, ...args);
-  await call(kv, method, ...args);
-  expect(warnings).toEqual([expect.stringContaining(text)]);
-  await expect(call(strict, method, ...args)).rejects.toThrow(text);
+])('%s refuses %j, and says why', async (method, args, text) => {
+  await expect(call(kv, method, ...args)).rejects.toThrow(text);
 });
 
-test("Deno's methods ignore an unknown option, and only warn if strict", async () => {
+test("Deno's methods ignore an unknown option in silence", async () => {
   await call(kv, 'set', ['a'], 1, { overwrite: true, exact: true, database: 'library' });
   await call(kv, 'set', ['a'], 1, { ttl: 60, expireIn: 60_000 });
   await call(kv, 'set', ['a'], 1, { ttl: 0, expires: false });
+  await kv.list({ ...all, depth: 1 } as never, { start: 'a' } as never).next();
+  await call(kv, 'listenQueue', handler, { signal: AbortSignal.abort(), retry: true });
   expect(warnings).toEqual([]);
-  expect(await call(strict, 'set', ['a'], 1, { timeout: 5 })).toMatchObject({ ok: true });
-  expect(warnings).toEqual([expect.stringContaining('did you mean timeoutMs?')]);
 });
 
 const writes = {
@@ -102,37 +93,32 @@ const writes = {
 };
 
 test.each(Object.entries(writes))(
-  '%s warns once of an expiry under another name, and refuses it if strict',
+  '%s refuses an expiry under another name',
   async (method, write) => {
     const names =
       'ttl TTL ttlMs cacheTtl expiresIn expire_in expirationTtl expiresAt ex PX exat maxAge';
     for (const name of names.split(' ')) {
       const text = `${method}: the option "${name}" is unknown; did you mean expireIn? It counts milliseconds`;
-      await write(kv, { [name]: 60 });
-      await write(kv, { [name]: 60 });
-      expect(warnings.splice(0)).toEqual([`kvorum: ${text}`]);
-      await expect(write(strict, { [name]: 60 })).rejects.toThrow(new TypeError(text));
+      await expect(write(kv, { [name]: 60 })).rejects.toThrow(new TypeError(text));
     }
-    expect(await strict.count({ start: ['lasting'], end: ['lasting', true] })).toBe(0);
+    expect(await kv.count({ start: ['lasting'], end: ['lasting', true] })).toBe(0);
   },
 );
 
 test('a number in place of the options of set is taken for an expiry', async () => {
-  await call(kv, 'set', ['a'], 1, 60_000);
-  expect(warnings).toEqual([expect.stringContaining('did you mean expireIn?')]);
-  await expect(call(strict, 'set', ['a'], 1, 60_000)).rejects.toThrow('expireIn');
+  await expect(call(kv, 'set', ['a'], 1, 60_000)).rejects.toThrow('expireIn');
 });
 
 test('valid options cause no warning', async () => {
   const options = { expireIn: 60_000, timeoutMs: 5000, signal: new AbortController().signal };
-  await strict.increment(['n'], 1, options);
-  await strict.setBlob(['b'], new Blob(['text']), options);
-  await strict.count(all, new AbortController());
+  await kv.increment(['n'], 1, options);
+  await kv.setBlob(['b'], new Blob(['text']), options);
+  await kv.count(all, new AbortController());
   expect(warnings).toEqual([]);
 });
 
-test('every public method reports a surplus argument', async () => {
-  const own = await openKv(':memory:', { strict: true });
+test('every method that Deno lacks refuses a surplus argument', async () => {
+  const own = await openKv(':memory:');
   await own.atomic().enqueue(1).enqueue(2).commit();
   const queue = own.queue();
   const messages = [...(await queue.receiveMany()), await queue.receive()];
@@ -154,6 +140,7 @@ test('every public method reports a surplus argument', async () => {
     if (!warnings.join().includes('argument 9')) silent.push(name);
   }
   await own[Symbol.asyncDispose]();
-  // A message's `atomic` has no parameter, `check` and `mutate` take any number, and `then` always throws.
-  expect(silent).toEqual(['atomic', 'atomic', 'check', 'mutate', 'then']);
+  const fromDeno =
+    'atomic check close commit commitVersionstamp delete enqueue get getMany list listenQueue max min mutate set sum then watch';
+  expect([...new Set(silent)].toSorted().join(' ')).toBe(fromDeno);
 });

@@ -6,7 +6,7 @@ import { kvorumDriver } from '../../../client/adapters/unstorage.ts';
 import { openKv } from '../../../client/index.ts';
 import { pick, seededRandom } from '../../../verify/sim/seeded-random.ts';
 
-const kv = await openKv(':memory:', { strict: true, timeoutMs: 60_000 });
+const kv = await openKv(':memory:', { timeoutMs: 60_000 });
 afterAll(async () => await kv[Symbol.asyncDispose]());
 
 /** Returns the results of the same random calls, first one by one and then all at once. */

@@ -5,7 +5,7 @@ import { KvU64, openKv } from '../../../client/index.ts';
 import type { KvKey, KvTransaction } from '../../../client/index.ts';
 import { pick, seededRandom } from '../../../verify/sim/seeded-random.ts';
 
-const kv = await openKv(':memory:', { strict: true, timeoutMs: 60_000 });
+const kv = await openKv(':memory:', { timeoutMs: 60_000 });
 await kv.createIndex('by_mail', { on: ['users'], depth: 1, fields: ['mail'], unique: true });
 const rows = { prefix: ['r'] };
 beforeEach(async () => {

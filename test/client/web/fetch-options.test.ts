@@ -7,8 +7,7 @@ import { frameOf } from '../../../client/web/frames.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
-const open = (options: object) =>
-  openKv({ endpoints: 'http://n1', token: 't', strict: true, ...options });
+const open = (options: object) => openKv({ endpoints: 'http://n1', token: 't', ...options });
 const dynamicUsage = Object.assign(new Error('dynamic'), { digest: 'DYNAMIC_SERVER_USAGE' });
 const throwing = (thrown: unknown) => vi.fn<typeof fetch>().mockRejectedValue(thrown);
 const calls = Object.entries<(kv: Kv) => Promise<unknown>>({

@@ -15,11 +15,8 @@ test.each([
   [{ endpoints: [`${url}/?db=a`], token: 'a' }, 'not a URL'],
   [{ endpoints: '/kv', token: 'a' }, 'not a URL'],
   [{ endpoints: url, token: 'a', tls: { ca: 'pem' } }, 'no endpoint uses TLS'],
-  [
-    { endpoints: 'https://127.0.0.1', token: 'a', tls: { ca: 'pem' }, strict: true },
-    'trust the CA',
-  ],
-  [{ endpoints: url, token: 'a', db: 'shop' }, 'another database'],
+  [{ endpoints: 'https://127.0.0.1', token: 'a', tls: { ca: 'pem' } }, 'trust the CA'],
+  [{ endpoints: url, token: 'a', db: 'shop' }, '"db" is unknown'],
   [{ env: { KVORUM_ENDPOINT: url, DENO_KV_ACCESS_TOKEN: 'a' } }, 'DENO_KV_DEFAULT_PATH'],
 ])('openKv(%j) is refused', async (options, message) => {
   await expect(web.openKv(options as web.OpenKvOptions)).rejects.toThrow(message);

@@ -130,25 +130,35 @@ test("Deno's own client reads a Buffer that the module wrote", async () => {
   expect(await run([...deno, '--unstable-kv'], read)).toBe('104,105');
 });
 
-test("in Deno's preloads, cron is Deno's own unless the program opts in", async () => {
-  const program = `const { cron } = await import('kvorum/deno-kv'); console.log(Deno.cron === cron);`;
-  for (const name of ['preload', 'deno']) {
-    const flags = ['--unstable-kv', '--unstable-cron'];
-    const [runtime, source] = [[...deno, ...flags], `import 'kvorum/${name}'; ${program}`];
-    expect(await run(runtime, source)).toBe('false');
-    expect(await run(runtime, source, { KVORUM_CRON_ONCE: 'TRUE ' })).toBe('true');
-    const local = { KVORUM_CRON_ONCE: 'true', DENO_KV_DEFAULT_PATH: 'local.sqlite3' };
-    expect(await run(runtime, source, local)).toBe('false');
-    await expect(run(runtime, source, { KVORUM_CRON_ONCE: 'once' })).rejects.toThrow(
-      'true or false',
-    );
-  }
-});
+test.each(['preload', 'deno'])(
+  'under kvorum/%s, a cron job is a schedule whenever the program has a cluster',
+  async (name) => {
+    const runtime = [...deno, '--unstable-kv', '--unstable-cron'];
+    // The job's start is printed. Deno's own cron refuses a name with an exclamation mark.
+    const program = `import 'kvorum/${name}';
+    const stop = new AbortController();
+    const url = Deno.env.get('URL');
+    console.error = (line) => (console.log(line), stop.abort());
+    try {
+      const job = Deno.cron(url ? 'job' : 'job!', '0 0 1 1 *', { signal: stop.signal }, () => {});
+      if (url) (await Deno.openKv(url)).close();
+      await job;
+    } catch ({ message }) {
+      console.log(message);
+    }`;
+    const outcome = (env) => run(runtime, program, env);
+    for (const env of [{}, { KVORUM_CRON_ONCE: 'TRUE ' }, { DENO_KV_DEFAULT_PATH: '', URL: url }])
+      expect(await outcome(env)).toContain('has its next tick');
+    for (const env of [{ KVORUM_CRON_ONCE: 'false' }, { DENO_KV_DEFAULT_PATH: 'local.sqlite3' }])
+      expect(await outcome(env)).toContain('Invalid cron name');
+    await expect(outcome({ KVORUM_CRON_ONCE: 'once' })).rejects.toThrow('true or false');
+  },
+);
 
 test('cron names a missing database, and a prefix that it may not read', async () => {
   const program = `import { cron } from 'kvorum/deno-kv'; await cron('job', '* * * * *', () => {});`;
   await expect(run(deno, program, { DENO_KV_DEFAULT_PATH: '' })).rejects.toThrow(
-    'unset KVORUM_CRON_ONCE',
+    'cron needs a database',
   );
   await expect(run([...deno, '--deny-env=KVORUM_CRON_PREFIX'], program)).rejects.toThrow(
     'add that name to --allow-env',

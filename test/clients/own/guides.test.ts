@@ -28,13 +28,13 @@ test.each([
   [21, ['20', '1']],
   [40, ['20', '20']],
 ])('a list of %i entries has pages of %j', async (count, sizes) => {
-  await using kv = await openKv(':memory:', { strict: true });
+  await using kv = await openKv(':memory:');
   await Promise.all(Array.from({ length: count }, (_, id) => kv.set(['orders', id], id)));
   expect(await run(kv, blocksOf('data.md', 'Page through a list')[0])).toEqual(sizes);
 });
 
 test('an address stays unique', async () => {
-  await using kv = await openKv(':memory:', { strict: true });
+  await using kv = await openKv(':memory:');
   const [block] = blocksOf('indexes.md', 'Keep email addresses unique');
   expect(await run(kv, block)).toEqual(['true', 'false', "{ email: 'ada@example.com' }"]);
 });
@@ -42,7 +42,7 @@ test('an address stays unique', async () => {
 test('a job that keeps failing becomes a dead letter, and can be retried', async () => {
   const printed = vi.spyOn(console, 'error').mockReturnValue();
   onTestFinished(() => printed.mockRestore());
-  await using kv = await openKv(':memory:', { strict: true });
+  await using kv = await openKv(':memory:');
   const [fail, retry] = blocksOf('queues.md', 'Retry a job and see its failures');
   const firstLetter = async () => (await kv.queue('mail').deadLetters())[0];
   await run(kv, fail);
@@ -52,7 +52,7 @@ test('a job that keeps failing becomes a dead letter, and can be retried', async
 });
 
 test("a queue's handler and a change feed see the examples' writes", async () => {
-  await using kv = await openKv(':memory:', { strict: true });
+  await using kv = await openKv(':memory:');
   await run(kv, findBlocks(readFileSync(join(root, 'docs/guide/queues.md'), 'utf8'), 'js')[0]);
   const sold = async () => (await kv.get(['sold', 'book'])).value ?? undefined;
   expect(await waitFor('the sale', sold)).toBe(1);

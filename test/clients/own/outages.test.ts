@@ -17,9 +17,9 @@ test('clients and adapters that begin during an outage work once the node is up'
   const early = openKv(node.httpUrl, { token, timeoutMs: 2000 });
   const cache = new KeyvKvorum({ kv: early, timeoutMs, failFast: false });
   const clients = await Promise.all([
-    openKv(node.endpoint, { token, timeoutMs, lazy: true, strict: true }),
-    openKv(node.httpUrl, { token, timeoutMs, lazy: true, strict: true }),
-    openWebKv(node.httpUrl, { token, timeoutMs, lazy: true, strict: true }),
+    openKv(node.endpoint, { token, timeoutMs, lazy: true }),
+    openKv(node.httpUrl, { token, timeoutMs, lazy: true }),
+    openWebKv(node.httpUrl, { token, timeoutMs, lazy: true }),
   ]);
   const states = () => clients.map(({ connection }) => connection.state);
   const calls = clients.map((kv, at) => {

@@ -28,7 +28,7 @@ const steps: Record<string, (kv: Deno.Kv) => Promise<unknown>> = {
   },
   options: async () => {
     const open = Deno.openKv as unknown as (url: string, options: object) => Promise<Kv>;
-    const kv = await open(path, { strict: true });
+    const kv = await open(path);
     return [
       await outcomeOf(() => kv.indexes({ timeout: 1 } as never)),
       await outcomeOf(() => open(path, { accessToken: 'not-a-known-token' })),

@@ -117,7 +117,6 @@ export const strict: Record<string, Observation> = {
   "a library's own options": async (kv) => {
     const options = {
       topic: 'mail',
-      deduplicationKey: 'same',
       signal: AbortSignal.abort(),
       timeoutMs: -1,
       returnValues: true,

@@ -227,7 +227,7 @@ describe.each(engines)('%s', (engine) => {
     const run = (body) =>
       page.evaluate(`import(location.origin + '/kvorum.js').then(async ({ openKv }) => {
         const token = () => fetch('/api/token').then((response) => response.text());
-        const kv = await openKv({ endpoints: '${cluster.nodes[0].httpUrl}', token, strict: true, timeoutMs: 60000 });
+        const kv = await openKv({ endpoints: '${cluster.nodes[0].httpUrl}', token, timeoutMs: 60000 });
         ${body}
       })`);
     await page.go(`${originOf(site)}/blank`);

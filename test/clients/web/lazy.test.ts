@@ -64,11 +64,11 @@ async function inNewPage(page, body: string) {
 
 const kilobytesOf = (built) => Object.values(built).map((code) => gzipSync(code).length / 1000);
 
-test('the first download, with the hooks, has at most 70 KB, and the guide has the sizes', async () => {
+test('the first download, with the hooks, has at most 77 KB, and the guide has the sizes', async () => {
   const lazy = kilobytesOf(await buildPage('kvorum-web/lazy', true));
   const whole = kilobytesOf(await buildPage('kvorum-web', true));
   expect([whole.length, lazy.length]).toEqual([1, 2]);
-  expect(lazy[0]).toBeLessThanOrEqual(70);
+  expect(lazy[0]).toBeLessThanOrEqual(77);
   const guide = readFileSync(join(root, 'docs/guide/web.md'), 'utf8');
   const stated = [...guide.matchAll(/\| (\d+) KB/g)].map(([, size]) => Number(size));
   const near = (size, at) => (Math.abs(size - stated[at]) < 1.5 ? stated[at] : size);

@@ -218,7 +218,7 @@ class Workload implements Record<Guarantee, () => Promise<void> | void> {
       const error = await nested?.catch((failure: unknown) => failure);
       if (!(error instanceof TypeError)) throw new Error('no TypeError', { cause: error });
       // A client that does not know its callers needs three attempts.
-      return [1, 3].includes(Number((await driver.getMany([key]))[0]));
+      return [0, 3].includes(Number((await driver.getMany([key]))[0] ?? 0));
     });
   }
 
