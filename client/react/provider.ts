@@ -128,6 +128,6 @@ function openPage(props: Opening): Page {
     throw new TypeError(
       "KvProvider: pass the web client's openKv, as in openKv={openKv}, or pass kv",
     );
-  const page: Page = { kv: open({ strict: true, ...options, token, followUser: true }), props };
+  const page: Page = { kv: open({ ...options, token }), props };
   return page;
 }

@@ -125,7 +125,7 @@ describe('an expiry', () => {
 
   test.each([
     [undefined, 'an expiry must be'],
-    [{ expiresIn: 5 }, 'an expiry must be'],
+    [{ expiresIn: 5 }, 'did you mean expireIn?'],
     [{ expireIn: 5, expireAt }, 'an expiry must be'],
     [{ expireIn: -1 }, 'non-negative integer'],
     [{ expireAt: new Date(Number.NaN) }, 'received NaN'],

@@ -255,7 +255,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['crypto', 'http2', 'net'],
-  client: ['buffer', 'fs', 'tls', 'v8', 'worker_threads'],
+  client: ['buffer', 'crypto', 'fs', 'tls', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
   deploy: ['fs', 'http', 'https'],
   examples: [],

@@ -173,7 +173,7 @@ test('the main client follows its user too', async () => {
   await using kv = await openMain({
     endpoints: cluster.nodes[0].endpoint,
     token,
-    followUser: true,
+    lazy: true,
   });
   await expect(kv.get(['shared'])).rejects.toThrow('sign in again');
   for (user of ['ada', 'bob']) {
@@ -186,6 +186,19 @@ test('the main client follows its user too', async () => {
     code: 'PERMISSION_DENIED',
   });
 });
+
+test.each(['endpoint', 'httpUrl'] as const)(
+  'a main client that has checked its %s fails the work of a former user',
+  async (address) => {
+    let user = 'ada';
+    await using kv = await openMain(cluster.nodes[0][address], { token: () => tokenOf(user) });
+    const begun = kv.atomic().set(['users', 'bob', 'stray'], 1);
+    user = 'bob';
+    await kv.renewToken();
+    await expect(begun.commit()).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+    expect([kv.user.id, (await kv.get(['users', 'bob', 'stray'])).value]).toEqual(['bob', null]);
+  },
+);
 
 test('when a write returns, the hooks have it, although their streams lag', async () => {
   const slow = link(30);
