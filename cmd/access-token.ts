@@ -1,6 +1,6 @@
 /** Generates, validates and hashes access tokens. The cluster stores only the hash. */
 import { createHash } from 'node:crypto';
-import { reasonOf } from '../base/errors.ts';
+import { tokenLinesOf } from '../base/token-lines.ts';
 import { readTextFile } from './input/text.ts';
 import type { FileInput } from './input/text.ts';
 
@@ -19,7 +19,6 @@ export function generateToken(randomBytes: RandomBytes): string {
 
 /** Returns why `token` is invalid, without quoting it, or undefined if it is valid. */
 export function findTokenProblem(token: string): string | undefined {
-  if (token.includes('\n')) return 'a token must be one line, without comments';
   if (!/^[\x21-\x7e]*$/.test(token)) {
     return 'a token must consist of ASCII characters without spaces';
   }
@@ -28,36 +27,9 @@ export function findTokenProblem(token: string): string | undefined {
     : `a token must have ${charactersMin} to ${charactersMax} characters, but this one has ${token.length}`;
 }
 
-/** Returns the file's content without the white space around it. Throws `UsageError`. */
+/** Returns the first token of the file, or nothing if it has none. Throws `UsageError`. */
 export async function readTokenFile(path: string, io: FileInput): Promise<string> {
-  return (await readTextFile(path, io)).trim();
-}
-
-/** Returns the hashes of the tokens in a node's token files, and any problems with those files. */
-export async function readTokenFiles(
-  files: { readonly tokenFile: string | undefined; readonly adminTokenFile?: string | undefined },
-  io: FileInput,
-): Promise<{
-  readonly hashes: { readonly tokenHash?: string; readonly adminTokenHash?: string };
-  readonly problems: readonly string[];
-}> {
-  const hashes: { tokenHash?: string; adminTokenHash?: string } = {};
-  const problems: string[] = [];
-  for (const [setting, path, field] of [
-    ['token-file', files.tokenFile, 'tokenHash'],
-    ['admin-token-file', files.adminTokenFile, 'adminTokenHash'],
-  ] as const) {
-    if (path === undefined) continue;
-    try {
-      const token = await readTokenFile(path, io);
-      const problem = findTokenProblem(token);
-      if (problem === undefined) hashes[field] = hashToken(token);
-      else problems.push(`${setting}: ${path}: ${problem}`);
-    } catch (error) {
-      problems.push(`${setting}: ${reasonOf(error)}`);
-    }
-  }
-  return { hashes, problems };
+  return tokenLinesOf(await readTextFile(path, io))[0] ?? '';
 }
 
 /** Returns the token's SHA-256 as 64 hex digits. */

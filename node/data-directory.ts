@@ -57,6 +57,7 @@ const ownNames: ReadonlySet<string> = new Set([
   'before-recovery',
   'before-salvage',
   'damaged',
+  'file-tokens',
   'founding',
   'identity',
   'lock',

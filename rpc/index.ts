@@ -53,6 +53,8 @@ export type { PeerIdentity } from './peer/handshake.ts';
 export { createJoinCall, joinCluster, reportReplica } from './peer/join.ts';
 export { PeerKeyring, isPeerCertificate } from './peer/keyring.ts';
 export type { PeerCredentials, PeerSecurity } from './peer/keyring.ts';
+export { fetchTokenFiles } from './peer/token-files-call.ts';
+export type { TokenFilesReport } from './peer/token-files-call.ts';
 export { RecoveryCalls } from './peer/recovery-calls.ts';
 export type {
   AdminReset,

@@ -1,13 +1,15 @@
 /** Actions of the `token` commands. A token is printed only once, when it is created. */
 import { formatShortTime } from '../../base/format.ts';
 import type { TokenScope } from '../../api/model/index.ts';
+import { tokenLinesOf } from '../../base/token-lines.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
-import { generateToken, findTokenProblem, hashToken, readTokenFile } from '../access-token.ts';
+import { generateToken, findTokenProblem, hashToken } from '../access-token.ts';
 import type { Context } from '../common/context.ts';
 import { requireDatabase } from '../common/database-names.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
+import { readTextFile } from '../input/text.ts';
 import { parseExpiry, type RawExpiry } from '../kv/expiry-syntax.ts';
 import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
@@ -38,9 +40,7 @@ export async function createToken(
       '--admin cannot be combined with --read-only or --db: an admin token has full access',
     );
   }
-  const given = fromFile === undefined ? undefined : await readTokenFile(fromFile, io);
-  const problem = given === undefined ? undefined : findTokenProblem(given);
-  if (problem !== undefined) throw new UsageError(`${fromFile ?? ''}: ${problem}`);
+  const given = fromFile === undefined ? undefined : await readChosenToken(fromFile, io);
   const token = given ?? generateToken(randomBytes);
   const newId = Buffer.from(randomBytes(8)).toString('hex');
   const tokenKind = isAdmin ? 'admin' : isReadOnly ? 'readOnly' : 'full';
@@ -76,6 +76,13 @@ export async function createToken(
   }
   await output.printResult(token, { ...details, token });
   return exitCodes.done;
+}
+
+async function readChosenToken(path: string, io: Context['io']): Promise<string> {
+  const [token = '', ...others] = tokenLinesOf(await readTextFile(path, io));
+  const problem = others.length > 0 ? 'must contain only one token' : findTokenProblem(token);
+  if (problem !== undefined) throw new UsageError(`${path}: ${problem}`);
+  return token;
 }
 
 export async function listTokens({ client, output, options }: Context): Promise<ExitCode> {

@@ -87,16 +87,16 @@ export type NodeConfig = {
   readonly changeLogAgeMsMax: number;
   /** The highest cluster version that this node accepts. */
   readonly maxClusterVersion: number;
-  /** Absolute path of a file with a token, of at least 12 characters, for the default database. */
+  /** Absolute path of a file with one or two tokens, of at least 12 characters, for the default database. */
   readonly tokenFile: string | undefined;
-  /** SHA-256 of that token, set once the file is read. The token itself is not kept. */
-  readonly tokenHash?: string | undefined;
+  /** SHA-256 of each token, set once the file is read. The tokens themselves are not kept. */
+  readonly tokenHashes?: readonly string[] | undefined;
   /** The same for an admin token. */
   readonly adminTokenFile?: string | undefined;
-  readonly adminTokenHash?: string | undefined;
+  readonly adminTokenHashes?: readonly string[] | undefined;
   /** The same for the token that opens only `/metrics`. */
   readonly metricsTokenFile?: string | undefined;
-  readonly metricsTokenHash?: string | undefined;
+  readonly metricsTokenHashes?: readonly string[] | undefined;
   /** See `localClusterVariable`. */
   readonly isLocalCluster?: true | undefined;
   /** See cmd/serve/watchdog.ts. 0 disables it. */

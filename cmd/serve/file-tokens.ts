@@ -1,7 +1,4 @@
-/**
- * Creates the tokens of a node's token files, at its start and whenever a file changes. A change revokes nothing:
- * programs and other nodes' files may still hold the old token, and a revocation is permanent.
- */
+/** Creates the tokens of a node's token files, at its start and whenever a file changes. replaced-tokens.ts revokes them. */
 import { loadCredential, watchCredential } from '../config/credential-files.ts';
 import type { UnusableCredentials } from '../config/credential-files.ts';
 import type { NodeConfig } from '../config/config.ts';
@@ -11,82 +8,109 @@ import { TokenKeeper } from './token-keeper.ts';
 import type { FileToken, TokenKeeperDeps } from './token-keeper.ts';
 
 type Kind = FileToken['tokenKind'];
-type Config = Pick<NodeConfig, 'tokenFile' | 'tokenHash' | 'adminTokenFile' | 'adminTokenHash'>;
+type Config = Pick<NodeConfig, 'tokenFile' | 'tokenHashes' | 'adminTokenFile' | 'adminTokenHashes'>;
 type Deps = TokenKeeperDeps & {
   readonly input: FileInput;
   readonly unusable: UnusableCredentials;
-  /** Returns the id of the valid token with this hash. */
-  readonly findId: (hash: string) => string | undefined;
 };
 
 const settings = { admin: 'admin-token-file', full: 'token-file' } as const;
 
 export class FileTokens {
+  /** Called after a file has got other tokens. */
+  onChange: (() => void) | undefined;
   readonly #deps: Deps;
   readonly #adminPath: string | undefined;
-  readonly #current = new Map<Kind, { readonly hash: string; readonly keeper: TokenKeeper }>();
+  readonly #hashes: Record<Kind, readonly string[] | undefined>;
+  /** By hash. */
+  readonly #keepers = {
+    admin: new Map<string, TokenKeeper>(),
+    full: new Map<string, TokenKeeper>(),
+  };
   readonly #stopWatches: (() => void)[] = [];
   #isStopped = false;
 
-  /** A token in both files is an admin token, which opens the default database too. */
-  constructor({ tokenFile, tokenHash, adminTokenFile, adminTokenHash }: Config, deps: Deps) {
+  constructor({ tokenFile, tokenHashes, adminTokenFile, adminTokenHashes }: Config, deps: Deps) {
     this.#deps = deps;
     this.#adminPath = adminTokenFile;
-    this.#create('admin', adminTokenHash);
-    if (tokenHash !== adminTokenHash) this.#create('full', tokenHash);
-    if (adminTokenFile !== undefined) this.#watch('admin', adminTokenFile, adminTokenHash);
-    if (tokenFile !== undefined) this.#watch('full', tokenFile, tokenHash);
+    // After a repair, a file that has become unusable has no hashes.
+    this.#hashes = {
+      admin: adminTokenHashes ?? (adminTokenFile === undefined ? [] : undefined),
+      full: tokenHashes ?? (tokenFile === undefined ? [] : undefined),
+    };
+    this.#create('admin', []);
+    this.#create('full', adminTokenHashes ?? []);
+    if (adminTokenFile !== undefined) this.#watch('admin', adminTokenFile);
+    if (tokenFile !== undefined) this.#watch('full', tokenFile);
   }
 
-  /** See `TokenKeeper.isCreating`. */
-  isCreating(hash: string): boolean {
-    return [...this.#current.values()].some(({ keeper }) => keeper.isCreating(hash));
+  /** Returns the last usable content of the file: none without the setting, and undefined if it is unknown. */
+  hashesOf(kind: Kind): readonly string[] | undefined {
+    return this.#hashes[kind];
   }
 
   /** Returns true if one of the files has this token. */
   holds(hash: string): boolean {
-    return [...this.#current.values()].some((token) => token.hash === hash);
+    return Object.values(this.#hashes).some((hashes) => hashes?.includes(hash) === true);
+  }
+
+  /** See `TokenKeeper.isCreating`. */
+  isCreating(hash: string): boolean {
+    return this.#keeperOf(hash)?.isCreating(hash) === true;
+  }
+
+  /** See `TokenKeeper.isCreated`. */
+  isCreated(hash: string): boolean {
+    return this.#keeperOf(hash)?.isCreated === true;
   }
 
   stop(): void {
     this.#isStopped = true;
     for (const stop of this.#stopWatches) stop();
-    for (const { keeper } of this.#current.values()) keeper.stop();
+    for (const keepers of Object.values(this.#keepers))
+      for (const keeper of keepers.values()) keeper.stop();
   }
 
-  #watch(kind: Kind, path: string, hash: string | undefined): void {
+  #keeperOf(hash: string): TokenKeeper | undefined {
+    return this.#keepers.admin.get(hash) ?? this.#keepers.full.get(hash);
+  }
+
+  #watch(kind: Kind, path: string): void {
+    const files = tokenFiles(settings[kind], path);
     this.#stopWatches.push(
-      watchCredential<string | undefined>(tokenFiles(settings[kind], path), hash, {
+      watchCredential<readonly string[] | undefined>(files, this.#hashes[kind], {
         ...this.#deps,
         onRenewed: (renewed) => void this.#renew(kind, renewed),
       }),
     );
   }
 
-  async #renew(kind: Kind, hash: string | undefined): Promise<void> {
+  async #renew(kind: Kind, hashes: readonly string[] | undefined): Promise<void> {
     // The admin file may have changed too, a poll later.
-    if (kind === 'full' && hash === (await this.#readAdminHash())) return;
-    if (!this.#isStopped) this.#create(kind, hash);
+    const admins = kind === 'full' ? await this.#readAdminHashes() : [];
+    if (this.#isStopped) return;
+    this.#hashes[kind] = hashes;
+    this.#create(kind, admins);
+    this.onChange?.();
   }
 
-  async #readAdminHash(): Promise<string | undefined> {
-    if (this.#adminPath === undefined) return undefined;
+  async #readAdminHashes(): Promise<readonly string[]> {
+    if (this.#adminPath === undefined) return [];
     const files = tokenFiles(settings.admin, this.#adminPath);
     const loaded = await loadCredential(files, this.#deps.input);
-    return 'value' in loaded ? loaded.value : undefined;
+    return 'value' in loaded ? loaded.value : [];
   }
 
-  #create(tokenKind: Kind, hash: string | undefined): void {
-    const previous = this.#current.get(tokenKind);
-    if (hash === undefined || hash === previous?.hash) return;
-    previous?.keeper.stop();
-    const keeper = TokenKeeper.start({ hash, tokenKind }, this.#deps);
-    this.#current.set(tokenKind, { hash, keeper });
-    const tokenId = previous && this.#deps.findId(previous.hash);
-    if (tokenId === undefined) return;
-    this.#deps.logger.warn(
-      { setting: settings[tokenKind], command: `kvorum token revoke ${tokenId}` },
-      'the previous token of the file stays valid until it is revoked',
-    );
+  /** Leaves out `admins`: a token in both files is an admin token, which opens the default database too. */
+  #create(tokenKind: Kind, admins: readonly string[]): void {
+    const keepers = this.#keepers[tokenKind];
+    const wanted = new Set(this.#hashes[tokenKind]).difference(new Set(admins));
+    for (const [hash, keeper] of keepers) {
+      if (wanted.delete(hash)) continue;
+      keeper.stop();
+      keepers.delete(hash);
+    }
+    for (const hash of wanted)
+      keepers.set(hash, TokenKeeper.start({ hash, tokenKind }, this.#deps));
   }
 }

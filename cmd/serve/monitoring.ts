@@ -54,11 +54,11 @@ export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): Metri
     sampleOf: (database, isLeader) => sampleDatabase(parts, database, isLeader),
     inUse: () => [...streams.databases, ...parts.gateway.refusedDatabases],
   });
-  const tokenHash = watchMetricsToken(config, deps);
+  const tokenHashes = watchMetricsToken(config, deps);
   return {
     authorize: (token) => {
       // Hashes are compared, so the time that it takes says nothing about the token.
-      if (hashToken(token) === tokenHash()) return 'granted';
+      if (tokenHashes().includes(hashToken(token))) return 'granted';
       const credentials = { authorization: `Bearer ${token}`, database: undefined };
       if (access.authenticate(credentials) === undefined) return 'unknown';
       return access.isAdmin(credentials) ? 'granted' : 'denied';

@@ -1,9 +1,6 @@
-/** Builds a node's access control from its configuration, creates the tokens of its token files, and reports open ports. */
-import type { Clock } from '../../base/clock.ts';
-import type { Logger } from '../../base/logger.ts';
+/** Builds a node's access control from its configuration, and collects the node's warnings. */
 import type { Random } from '../../base/random.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
-import type { NodeParts, OpenResources } from '../../node/index.ts';
 import { CatalogAccess, IssuerKeys } from '../../service/index.ts';
 import { CallAudit, CatalogService, fetchKeySet, makeDroppedBodyHandler } from '../../rpc/index.ts';
 import type { NodeWarning } from '../../api/index.ts';
@@ -21,24 +18,16 @@ import {
   findUnusable,
   logWarnings,
 } from './node-warnings.ts';
-import type { UnusableCredentials } from '../config/credential-files.ts';
-import { FileTokens } from './file-tokens.ts';
+import { startNodeTokens, type NodeTokens, type NodeTokensDeps } from './node-tokens.ts';
 import { isBeyondLoopback } from '../input/address.ts';
-import { reloadInput } from '../process-io.ts';
 import { asClusterId } from '../../base/brand.ts';
 
 /** How long after its start a node that knows no leader expects to hear from one. Peers redial within 1.5 s. */
 const leaderExpectedMs = 2000;
 
-export type NodeAccessDeps = {
-  readonly parts: NodeParts;
-  readonly clock: Clock;
+export type NodeAccessDeps = NodeTokensDeps & {
   readonly random: Random;
-  readonly logger: Logger;
-  readonly onFatal: (error: unknown) => void;
-  readonly opened: OpenResources;
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
-  readonly unusable: UnusableCredentials;
   /** Further sources of warnings. */
   readonly watches: readonly { readonly warning: NodeWarning | undefined }[];
 };
@@ -47,14 +36,13 @@ export type NodeAccess = {
   readonly access: CatalogAccess;
   readonly catalog: CatalogService;
   readonly warnings: () => readonly NodeWarning[];
+  readonly tokenFiles: NodeTokens['report'];
   readonly audit: CallAudit;
   readonly onBodyDropped: ReturnType<typeof makeDroppedBodyHandler>;
 };
 
-export function startAccess(
-  config: NodeConfig,
-  { parts, clock, random, logger, opened, unusable, watches, environment, onFatal }: NodeAccessDeps,
-): NodeAccess {
+export function startAccess(config: NodeConfig, deps: NodeAccessDeps): NodeAccess {
+  const { parts, clock, random, logger, opened, unusable, watches, environment, onFatal } = deps;
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
   const catalog = new CatalogService({
@@ -67,6 +55,7 @@ export function startAccess(
     },
     groups: parts.groups.catalog,
     catalog: reads,
+    beforeRevoking: async (id, deadline) => await tokens.beforeRevoking(id, deadline),
     usage: {
       usageOf: (database) => {
         const known = parts.usage.usageOf(database, { withResults: true });
@@ -79,23 +68,7 @@ export function startAccess(
       refresh: async (databases, waitMs) => await parts.usage.refresh(databases, waitMs),
     },
   });
-  const fileTokens = new FileTokens(config, {
-    clock,
-    logger,
-    input: reloadInput,
-    unusable,
-    findId: (hash) => reads().findToken(hash)?.id,
-    ensure: async (request, deadline) => {
-      const { tokenKind: kind, label, hash } = request;
-      const isNew = reads().findToken(hash) === undefined;
-      const id = await catalog.ensureToken(request, deadline);
-      const action = { action: 'token.load', actor: { kind: 'node' } } as const;
-      if (isNew)
-        parts.audit.record({ ...action, arguments: { id, kind, label } }, { outcome: 'done' });
-      return id;
-    },
-  });
-  opened.add(() => fileTokens.stop());
+  const tokens: NodeTokens = startNodeTokens(config, catalog, deps);
   const issuerKeys = new IssuerKeys({
     catalog: reads,
     clock,
@@ -117,9 +90,9 @@ export function startAccess(
     expectsLeader: () =>
       gateway.leaderAddress !== undefined || clock.monotonic() < leaderExpectedUntil,
     isAlwaysClosed: requiresToken(config),
-    localCluster: config.isLocalCluster && { isOwnToken: (hash) => fileTokens.holds(hash) },
+    localCluster: config.isLocalCluster && { isOwnToken: (hash) => tokens.files.holds(hash) },
     tokenCacheBytes: memorySizes(config.memoryBudgetBytes).tokenCacheBytes,
-    isCreating: (hash) => fileTokens.isCreating(hash),
+    isCreating: (hash) => tokens.files.isCreating(hash),
     refreshKeys: async (issuer) => await issuerKeys.refreshForToken(issuer),
     tokenTime: parts.tokenTime,
     gateway,
@@ -139,7 +112,7 @@ export function startAccess(
     });
     const listed = parts.node.status().membership.members.get(nodeId);
     return [
-      ...watches.flatMap(({ warning }) => warning ?? []),
+      ...[...watches, { warning: tokens.warning() }].flatMap(({ warning }) => warning ?? []),
       ...open,
       ...findUnusable(unusable),
       ...findDamage(parts),
@@ -156,6 +129,7 @@ export function startAccess(
     access,
     catalog,
     warnings,
+    tokenFiles: tokens.report,
     audit: new CallAudit({ log: parts.audit, access, catalog: reads }),
     onBodyDropped: makeDroppedBodyHandler(access),
   };

@@ -6,18 +6,17 @@ import type { OpenResources } from '../../node/index.ts';
 import { PeerKeyring } from '../../rpc/index.ts';
 import type { PeerSecurity } from '../../rpc/index.ts';
 import type { TlsIdentity } from '../../net/index.ts';
-import { readTokenFiles } from '../access-token.ts';
 import type { NodeConfig } from '../config/config.ts';
 import { watchCredential } from '../config/credential-files.ts';
 import type { UnusableCredentials } from '../config/credential-files.ts';
-import { tokenFiles } from '../config/token-files.ts';
+import { readTokenFiles, tokenFiles } from '../config/token-files.ts';
 import { peerCredentialFiles } from '../config/peer-credential-files.ts';
 import { reloadInput as input } from '../process-io.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 
 /** Reloaded credentials, which replace those in the configuration. */
 export type RenewedCredentials = Partial<
-  Pick<NodeConfig, 'peerCredentials' | 'tls' | 'metricsTokenHash'>
+  Pick<NodeConfig, 'peerCredentials' | 'tls' | 'metricsTokenHashes'>
 >;
 
 type Deps = {
@@ -83,25 +82,25 @@ export function renewClientCertificate(
   );
 }
 
-/** Watches the metrics token's file, and returns a function that gives the hash of the token in use. */
+/** Watches the metrics token's file, and returns a function that gives the hashes of the tokens in use. */
 export function watchMetricsToken(
-  { metricsTokenFile, metricsTokenHash }: NodeConfig,
+  { metricsTokenFile, metricsTokenHashes }: NodeConfig,
   { clock, logger, opened, unusable, onRenewed }: Deps,
-): () => string | undefined {
-  if (metricsTokenFile === undefined || metricsTokenHash === undefined) return () => undefined;
-  let hash = metricsTokenHash;
-  const renew = (renewed: string): void => {
-    hash = renewed;
-    onRenewed?.({ metricsTokenHash: renewed });
+): () => readonly string[] {
+  if (metricsTokenFile === undefined || metricsTokenHashes === undefined) return () => [];
+  let hashes = metricsTokenHashes;
+  const renew = (renewed: readonly string[]): void => {
+    hashes = renewed;
+    onRenewed?.({ metricsTokenHashes: renewed });
   };
   const files = tokenFiles('metrics-token-file', metricsTokenFile);
-  opened.add(watchCredential(files, hash, { clock, logger, input, unusable, onRenewed: renew }));
-  return () => hash;
+  opened.add(watchCredential(files, hashes, { clock, logger, input, unusable, onRenewed: renew }));
+  return () => hashes;
 }
 
 /** Returns `config` with the tokens that its files contain now. An unusable file yields no token. */
 export async function withCurrentTokens(config: NodeConfig, logger: Logger): Promise<NodeConfig> {
   const { hashes, problems } = await readTokenFiles(config, input);
   if (problems.length > 0) logger.warn({ problems }, 'token files are unusable');
-  return { ...config, tokenHash: hashes.tokenHash, adminTokenHash: hashes.adminTokenHash };
+  return { ...config, ...hashes };
 }

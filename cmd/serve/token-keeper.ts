@@ -8,7 +8,7 @@ import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
 import type { Logger } from '../../base/logger.ts';
-import { idOfSharedToken } from '../../storage/index.ts';
+import { fileTokenLabels, idOfSharedToken } from '../../storage/index.ts';
 import type { TokenRequest } from '../../api/index.ts';
 
 /** How long one attempt waits for a leader, and the pause before the next. */
@@ -40,6 +40,7 @@ export class TokenKeeper {
   #timer: Timer | undefined;
   #stopped = false;
   #isSettled = false;
+  #isCreated = false;
 
   static start(token: FileToken, deps: TokenKeeperDeps): TokenKeeper {
     const keeper = new TokenKeeper(token, deps);
@@ -57,6 +58,11 @@ export class TokenKeeper {
     return !this.#isSettled && hash === this.#token.hash;
   }
 
+  /** True once the cluster has accepted the token. */
+  get isCreated(): boolean {
+    return this.#isCreated;
+  }
+
   /** Stops retrying. Idempotent. */
   stop(): void {
     this.#stopped = true;
@@ -72,10 +78,11 @@ export class TokenKeeper {
       hash,
       tokenKind,
       database: undefined,
-      label: `${name} of a node`,
+      label: fileTokenLabels[tokenKind],
     };
     try {
       const tokenId = await ensure(token, asMonotonicMs(clock.monotonic() + attemptMs));
+      this.#isCreated = true;
       logger.info({ tokenId }, `the token from the ${name} grants access to ${scope}`);
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;

@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { reasonOf } from '../../base/errors.ts';
+import { tokenLinesOf } from '../../base/token-lines.ts';
 import { planGroups } from '../../tools/launcher/index.ts';
 import type { ClusterShape, NodePlan } from '../../tools/launcher/index.ts';
 import { UsageError } from '../common/errors.ts';
@@ -126,7 +127,8 @@ export class ClusterDirectory {
 
   #readToken(): string | undefined {
     const path = tokenPathIn(this.#path);
-    return existsSync(path) ? valueOf(path, decodeLeniently(readFileSync(path))).trim() : undefined;
+    if (!existsSync(path)) return undefined;
+    return tokenLinesOf(valueOf(path, decodeLeniently(readFileSync(path))))[0] ?? '';
   }
 
   /** In the user's project, .gitignore itself is for the user to commit. */

@@ -45,6 +45,7 @@ export const peerMethods = {
   lineage: '/kvorum.raft.v1.Peer/Lineage',
   supersede: '/kvorum.raft.v1.Peer/Supersede',
   resetAdmin: '/kvorum.raft.v1.Peer/ResetAdmin',
+  tokenFiles: '/kvorum.raft.v1.Peer/TokenFiles',
 } as const;
 
 /** The peer runs a build that lacks the call. */

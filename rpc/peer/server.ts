@@ -13,6 +13,7 @@ import { recoveryMethods } from './recovery-calls.ts';
 import type { RecoveryHandlers } from './recovery-calls.ts';
 import { decisionBytesMax } from './service.ts';
 import type { PeerService } from './service.ts';
+import { encodeTokenFiles, type TokenFilesReport } from './token-files-call.ts';
 import type { StreamSession, StreamSink } from './ports.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { encodeStatus } from '../../api/wire/index.ts';
@@ -67,11 +68,13 @@ export class PeerServer {
     deps: {
       readonly service: PeerService;
       readonly recovery?: RecoveryHandlers;
+      /** Throws `PeerUnreachableError` until the node has started. */
+      readonly tokenFiles?: () => TokenFilesReport;
       readonly clock: Clock;
       readonly logger: Logger;
     },
   ): Promise<PeerServer> {
-    const { service, recovery, clock, logger } = deps;
+    const { service, recovery, tokenFiles, clock, logger } = deps;
     const handlers = new Map<string, MethodHandler>([
       [peerMethods.hello, unary(() => service.hello())],
       [peerMethods.adopt, unary(async (request) => await service.adopt(request))],
@@ -90,6 +93,11 @@ export class PeerServer {
     for (const [method, handler] of recovery === undefined ? [] : recoveryMethods(recovery)) {
       handlers.set(method, unary(handler));
     }
+    if (tokenFiles !== undefined)
+      handlers.set(
+        peerMethods.tokenFiles,
+        unary(() => encodeTokenFiles(tokenFiles())),
+      );
     const { connectionsMax = 512 } = options;
     const bounds = {
       ...fixedBounds,

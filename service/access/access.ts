@@ -85,7 +85,7 @@ export type CatalogAccessDeps = Pick<
   readonly expectsLeader?: () => boolean;
   /** The node's settings require a token, whatever the catalog holds. */
   readonly isAlwaysClosed?: boolean;
-  /** Present on a node of `kvorum up`. While the gRPC port is open, the token of `up` opens as much as no token. */
+  /** Present on a node of `kvorum up`. Only an admin token closes its port, and until then the token of `up` has no limits. */
   readonly localCluster?: { readonly isOwnToken: (hash: string) => boolean } | undefined;
   /** Returns true for the SHA-256 of a token from this node's token files that is still being created. */
   readonly isCreating?: (hash: string) => boolean;
@@ -161,7 +161,11 @@ export class CatalogAccess implements AccessControl, CallGuard {
 
   /** True if the gRPC port requires a token. */
   get isClosed(): boolean {
-    return this.#deps.isAlwaysClosed === true || this.#deps.catalog().hasAdminToken;
+    const { isAlwaysClosed = false, localCluster } = this.#deps;
+    const catalog = this.#deps.catalog();
+    return (
+      isAlwaysClosed || catalog.hasAdminToken || (localCluster === undefined && catalog.hasPortLock)
+    );
   }
 
   /** True if the gRPC port serves callers without a token. Neither this nor `isClosed` holds before the node has a state. */

@@ -63,3 +63,11 @@ test('a token file decodes to the same token in any encoding', async () => {
     expect(await read(content)).toBe('abc');
   }
 });
+
+test.each([
+  ['the-new-token\r\nthe-old-token\r\n', 'the-new-token'],
+  ['# since May\n\nthe-new-token\n', 'the-new-token'],
+  ['#the-only-token\n', '#the-only-token'],
+])('a caller takes from %j the token %s', async (text, token) => {
+  expect(await read(Buffer.from(text))).toBe(token);
+});

@@ -11,6 +11,7 @@ import type { Random } from '../../../base/random.ts';
 import {
   defaultDatabaseName,
   isUuid,
+  portLock,
   type CatalogResult,
   type CommandResult,
 } from '../../../storage/index.ts';
@@ -75,6 +76,8 @@ export type CatalogServiceDeps = {
   readonly catalog: () => CatalogReads;
   /** Absent: listings have no usage. */
   readonly usage?: DatabaseUsage;
+  /** Runs before a caller's revocation, which fails if this rejects. */
+  readonly beforeRevoking?: (id: string, deadline: MonotonicMs) => Promise<void>;
   /** Names the proxy for key sets. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 };
@@ -422,6 +425,8 @@ export class CatalogService {
     return {
       describe: () => ({ id }),
       run: async (deadline) => {
+        requireValid(id !== portLock.id, 'This id keeps the gRPC port closed, and opens nothing.');
+        await this.#deps.beforeRevoking?.(id, deadline);
         const { outcome } = await this.#write({ kind: 'revokeToken', id }, deadline);
         this.#deps.groups?.requireRevokedEverywhere();
         if (outcome === 'done') return {};

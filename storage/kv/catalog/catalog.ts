@@ -52,6 +52,7 @@ import { ChangeJournal, type ChangeSource } from '../directory/change-journal.ts
 import { effectsOf, type Stored } from './catalog-effects.ts';
 import type { SigningKey, StoredIssuer } from './key-ring.ts';
 import { KeyRings } from './key-rings.ts';
+import { portLock } from './node-tokens.ts';
 import type { TokenLimits } from './token-shares.ts';
 import { Tokens, type TokenOwner } from './tokens.ts';
 import { firstSlotOf, Slots } from './slots.ts';
@@ -82,6 +83,10 @@ export interface CatalogReads {
   /** Includes the default database, and staged and dropped databases. */
   readonly numbers: readonly number[];
   readonly hasAdminToken: boolean;
+  /** See `portLock`. */
+  readonly hasPortLock: boolean;
+  /** The tokens that nodes have created from their token files. */
+  readonly fileTokens: ReadonlySet<Token>;
   readonly slots: Slots;
   readonly directory: DirectoryReads;
   readonly hasHadDatabases: boolean;
@@ -226,6 +231,14 @@ export class Catalog implements CatalogReads {
 
   get hasAdminToken(): boolean {
     return this.#tokens.hasAdmin;
+  }
+
+  get hasPortLock(): boolean {
+    return this.#tokens.find(portLock.hash) !== undefined;
+  }
+
+  get fileTokens(): ReadonlySet<Token> {
+    return this.#tokens.ofFiles;
   }
 
   countTokens(database: DatabaseNumber): number {

@@ -36,6 +36,7 @@ import {
   isSameScope,
   type Token,
 } from './catalog-record.ts';
+import { closesPort, isFileToken, portLock } from './node-tokens.ts';
 import { TokenShares, type TokenLimits } from './token-shares.ts';
 import { MapFork } from '../map-fork.ts';
 import { SortedMap } from '../sorted-map.ts';
@@ -68,6 +69,7 @@ export class Tokens {
   /** The tokens with an expiry, and the revoked tokens among them, both sorted by `byExpiry`. */
   readonly #expiring: Token[] = [];
   readonly #revoked: Token[] = [];
+  readonly #ofFiles = new Set<Token>();
   readonly #host: Host;
   readonly #limits: TokenLimits;
   readonly #shares: TokenShares;
@@ -99,6 +101,10 @@ export class Tokens {
     return this.#byOwner.of('admins').size > 0;
   }
 
+  get ofFiles(): ReadonlySet<Token> {
+    return this.#ofFiles;
+  }
+
   countOf(database: DatabaseNumber): number {
     return this.#shares.countOf(database);
   }
@@ -110,7 +116,7 @@ export class Tokens {
   }
 
   #isListed(token: Token, now: number): boolean {
-    return this.#isInForce(token) && expiryOf(token) > now;
+    return this.#isInForce(token) && expiryOf(token) > now && token.hash !== portLock.hash;
   }
 
   after(id: string, countMax: number, now: number, owner?: TokenOwner): readonly Token[] {
@@ -271,17 +277,19 @@ export class Tokens {
     this.#tokens = this.#tokens.with(token.id, token);
     this.#byOwner.add(ownerOf(token), token);
     this.#tokenByHash.set(token.hash, token);
+    if (isFileToken(token)) this.#ofFiles.add(token);
     this.#countChange(token, 1);
     if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 0, token);
     else this.#shares.count(token, 1);
     if (expires(token)) this.#expiring.splice(placeIn(this.#expiring, token), 0, token);
-    else this.#host.markChanged(token.tokenKind === 'admin' ? undefined : token.database);
+    else this.#host.markChanged(closesPort(token) ? undefined : token.database);
   }
 
   #forgetToken(token: Token): void {
     this.#tokens = this.#tokens.with(token.id, undefined);
     this.#byOwner.delete(ownerOf(token), token);
     this.#tokenByHash.delete(token.hash);
+    this.#ofFiles.delete(token);
     this.#countChange(token, -1);
     if (token.isRevoked) this.#revoked.splice(placeIn(this.#revoked, token), 1);
     else this.#shares.count(token, -1);

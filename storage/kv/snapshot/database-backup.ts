@@ -1,5 +1,6 @@
 /** Chooses the records for a backup of one database, so that they make a valid state by themselves. */
 import { chunkKey, findBlobRecord, idOfBlobKey } from '../blobs/blob-record.ts';
+import { closesPort } from '../catalog/node-tokens.ts';
 import { decodeToken, encodeAssignment, encodeCounter } from '../catalog/catalog-record.ts';
 import { firstSlotOf, type Slots } from '../catalog/slots.ts';
 import { slotKey } from '../model/keyspace.ts';
@@ -35,7 +36,7 @@ export function cursorAfter(cursor: BackupCursor, batch: Batch): BackupCursor {
   return { after: batch.at(-1)?.[0] ?? cursor.after, expiring, results };
 }
 
-/** Yields the records after `from` in key order. Admin tokens, and blobs that no key owns, belong to the old cluster. */
+/** Yields the records after `from` in key order. Admin tokens, the port's lock and blobs that no key owns belong to the old cluster. */
 export async function* databaseRecords(
   database: number,
   slots: Slots,
@@ -105,8 +106,7 @@ export async function* databaseRecords(
           yield [[spaceKey(0), encodeSpace(plainSpace(unused))]];
         yield* own(kind);
       },
-      token: (kind) =>
-        all(kind, (stored) => isOwn(stored) && decodeToken(...stored).tokenKind !== 'admin'),
+      token: (kind) => all(kind, (stored) => isOwn(stored) && !closesPort(decodeToken(...stored))),
       async *usage(kind) {
         for await (const batch of own(kind))
           yield batch.flatMap((each) => onlyQuota(database, each));

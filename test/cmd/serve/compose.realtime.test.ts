@@ -201,7 +201,10 @@ test('a node creates its configured token for the default database', async () =>
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-compose-'));
   const config = await singleNodeConfig(directory);
   const clock = new SystemClock();
-  const node = await openNode({ ...config, tokenHash: hashOf('of-the-file') }, depsOf());
+  const node = await openNode(
+    { ...config, tokenHashes: [hashOf('of-the-file')], isLocalCluster: true },
+    depsOf(),
+  );
   const endpoint = `${config.grpc.host}:${config.grpc.port}`;
   const admin = new AdminClient({ endpoints: [endpoint], timeoutMs: 10_000 }, { clock });
   const tokens = await waitFor('the token', async () => {

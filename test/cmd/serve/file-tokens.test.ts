@@ -16,46 +16,40 @@ async function start() {
   files.set('admin', 'the-first-admin-token').set('full', 'the-first-full-token');
   const config = {
     adminTokenFile: 'admin',
-    adminTokenHash: hashToken('the-first-admin-token'),
+    adminTokenHashes: [hashToken('the-first-admin-token')],
     tokenFile: 'full',
-    tokenHash: hashToken('the-first-full-token'),
+    tokenHashes: [hashToken('the-first-full-token')],
   };
   const cluster = { hasLeader: true };
-  const ids = new Map<string, string>();
   const created: string[][] = [];
   const tokens = new FileTokens(config, {
     clock,
     logger,
     input,
     unusable: new Set(),
-    findId: (hash) => ids.get(hash),
     ensure: async ({ id, hash, tokenKind }) => {
       if (!cluster.hasLeader) throw new NoLeaderError();
-      ids.set(hash, id);
       created.push([tokenKind, hash]);
       return await Promise.resolve(id);
     },
   });
   await clock.advance(2500);
   expect(created.splice(0)).toHaveLength(2);
-  return { clock, files, lines, cluster, ids, created, tokens };
+  return { clock, files, lines, cluster, created, tokens };
 }
 
 test.each(['admin', 'full'])(
-  'a new %s token is created once, and the log names the old one',
+  'a new %s token is created once, also beside the old one',
   async (kind) => {
-    const { clock, files, lines, ids, created } = await start();
-    files.set(kind, `\uFEFF${next}\r\n`);
+    const { clock, files, lines, created } = await start();
+    files.set(kind, `\uFEFF${next}\r\nthe-first-${kind}-token\r\n`);
     await clock.advance(10_000);
     expect(created).toEqual([[kind, hashToken(next)]]);
-    expect(lines.join('')).toContain(
-      `kvorum token revoke ${ids.get(hashToken(`the-first-${kind}-token`))}`,
-    );
     expect(lines.join('')).not.toContain(next);
   },
 );
 
-test.each(['', 'short', `${next}\n${next}`, undefined])(
+test.each(['', 'short', `${next}\nshort`, `${next}1\n${next}2\n${next}3`, undefined])(
   'a file with %j changes nothing, and does not block the other',
   async (text) => {
     const { clock, files, lines, created } = await start();

@@ -25,8 +25,9 @@ beforeAll(async () => {
   writeFileSync(metricsTokenFile, token);
   single = await SingleNode.start({
     metricsTokenFile,
-    metricsTokenHash: hashOf(token),
-    tokenHash: hashOf(appToken),
+    metricsTokenHashes: [hashOf(token)],
+    tokenHashes: [hashOf(appToken)],
+    isLocalCluster: true,
   });
   url = `http://127.0.0.1:${single.config.http.port}`;
   await waitFor('the token', async () => await dataHeadersOf(url, appToken));

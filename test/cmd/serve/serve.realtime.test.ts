@@ -118,7 +118,7 @@ test('a repair restores neither a withdrawn secret nor a withdrawn token', async
     peerCredentialPaths: { secretPath, certificates: undefined },
     peerCredentials: { secrets: [before], certificates: undefined },
     tokenFile,
-    tokenHash: hashToken(before),
+    tokenHashes: [hashToken(before)],
   });
   const logged = async (text: string, nth: number) =>
     await waitFor(text, () => node.lines.filter((line) => line.includes(text))[nth]);

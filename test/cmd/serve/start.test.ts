@@ -117,9 +117,9 @@ test('the node receives only the hash of the token in its token file', async () 
   io.files.set('/secret', 'correct-horse-battery\n');
   const { code, served } = run({ flags: new Map([...complete, ['token-file', '/secret']]) }, io);
   expect(await code).toBe(7);
-  expect(served[0]?.tokenHash).toBe(
+  expect(served[0]?.tokenHashes).toEqual([
     createHash('sha256').update('correct-horse-battery').digest('hex'),
-  );
+  ]);
   expect(JSON.stringify(served)).not.toContain('horse');
 });
 

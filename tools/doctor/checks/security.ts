@@ -67,6 +67,10 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
     'LARGEST_DATABASE_REFUSED',
     { severity: 'warning', command: 'kvorum db list', runbook: 'the-disk-is-full' },
   ],
+  [
+    'TOKEN_LEFT_OVER',
+    { severity: 'warning', command: 'kvorum token revoke ID', runbook: 'a-token-is-left-over' },
+  ],
   ['LOG_TIME_AHEAD', { severity: 'warning', command: null, runbook: 'clocks' }],
   ['ADDRESS_OUTDATED', { severity: 'warning', command: null, runbook: 'move-a-node' }],
 ]);
