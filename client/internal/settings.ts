@@ -1,4 +1,5 @@
 /** Reads the arguments of `openKv` for every client. Each client then parses the endpoints that it can reach. */
+import { tokenLinesOf } from '../../base/token-lines.ts';
 import { classOf, isPromise, toObject } from '../../base/realms.ts';
 import { isNear } from '../../base/suggest.ts';
 import type { KvCachedTokenFunction, KvTokenFunction } from '../core/token-function.ts';
@@ -167,7 +168,7 @@ function withEnvironment(given: Given, { readFile }: Client): Given & Pick<Setti
   return {
     ...given,
     endpoints: found.endpoints,
-    token: given.token || (read(found.tokenFile) ?? found.token ?? ''),
+    token: given.token || (tokenLinesOf(read(found.tokenFile) ?? found.token ?? '')[0] ?? ''),
     ...(ca && { tls: { ...given.tls, ca } }),
     ...(named && { named }),
   };

@@ -17,7 +17,7 @@ const colors = { critical: 'red', warning: 'yellow', note: 'cyan' } as const;
 const help = `
 Checks the quorum, regions, lag, disks, clocks, versions, ports, backups, certificates, schedules and dead letters.
 It changes nothing, and needs no leader.
-Once the cluster has an admin token, any other token can only check that a strong read succeeds.
+A token that is no admin token can only check that a strong read succeeds.
 
 Exits with 0 if there are only notes or nothing, 11 for a warning, and 12 for a critical finding;
 with 5 if the token is no admin token, and 6 if no node responds or all are still starting.

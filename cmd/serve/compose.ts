@@ -4,7 +4,7 @@
  * The data directory is locked first, so that two processes never share it. The node takes over the client ports
  * last, so that no client is served by a node that does not take part in its cluster yet.
  */
-import { InvalidRequestError } from '../../api/index.ts';
+import { InvalidRequestError, PeerUnreachableError } from '../../api/index.ts';
 import { KeptBackups, openFullBackup } from '../../storage/backup/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { activeMs } from '../../base/system.ts';
@@ -35,7 +35,7 @@ import {
   withMetrics,
 } from '../../rpc/index.ts';
 import type { HttpHead, HttpRoutes } from '../../rpc/index.ts';
-import { isUnderRepair, NodeDisk, UnrepairableError } from '../../storage/index.ts';
+import { isUnderRepair, NodeDisk, readFileTokens, UnrepairableError } from '../../storage/index.ts';
 import type { Disk } from '../../storage/index.ts';
 import { formatAddress } from '../input/address.ts';
 import type { NodeConfig } from '../config/config.ts';
@@ -157,6 +157,11 @@ async function compose(
   const bootstrapBan = wasMember ? undefined : await findBootstrapBan(config, markerDeps);
   /** Undefined until clients can connect. */
   let listening: KvorumServer | undefined;
+  let tokenFiles: NodeAccess['tokenFiles'] = refuseUntilStarted;
+  const storedTokens = await readFileTokens({
+    directory: dataDir.directory,
+    disk: dataDir.plainDisk,
+  });
   const parts = await startNode(
     {
       ...config,
@@ -180,6 +185,7 @@ async function compose(
         const peerServer = await PeerServer.open(options, {
           service,
           recovery: recovery.handlers,
+          tokenFiles: () => tokenFiles(),
           clock,
           logger,
         });
@@ -219,7 +225,17 @@ async function compose(
   const threads = startClientThreads(config, { ...deps, gate, opened, requests: parts.requests });
   const connections = new ConnectionWatch(threads?.gate ?? gate, clock);
   const watches = [secondCluster, recovery, connections];
-  const nodeAccess = startAccess(config, { ...deps, parts, opened, unusable, watches });
+  const nodeAccess = startAccess(config, {
+    ...deps,
+    parts,
+    opened,
+    unusable,
+    watches,
+    dataDir,
+    dialer,
+    storedTokens,
+  });
+  tokenFiles = nodeAccess.tokenFiles;
   recovery.start(parts, nodeAccess.catalog);
   await deps.releasePorts?.();
   let finishAt = 0;
@@ -250,6 +266,10 @@ async function compose(
       await parts.close();
     },
   };
+}
+
+function refuseUntilStarted(): never {
+  throw new PeerUnreachableError('this node has not started yet');
 }
 
 /** Opens the gRPC and the HTTP port. Returns the gRPC server. */

@@ -1,7 +1,6 @@
 /** The `start` command: loads and validates the configuration, then runs the node. */
 import type { Clock } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
-import { readTokenFiles } from '../access-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { UsageError } from '../common/errors.ts';
 import { maySuggestSetting } from '../common/hints.ts';
@@ -11,7 +10,7 @@ import type { SettingOrigin } from '../config/config-sources.ts';
 import { loadCredential } from '../config/credential-files.ts';
 import type { CredentialFiles } from '../config/credential-files.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { tokenFiles } from '../config/token-files.ts';
+import { readTokenFiles, tokenFiles } from '../config/token-files.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { tlsIdentityFiles } from '../config/tls-files.ts';
 import { suggest } from '../../base/suggest.ts';
@@ -67,7 +66,7 @@ export async function start(
   if (printConfig !== false) return exitCodes.done;
   const config = { ...resolved.config, tls: tls.value, peerCredentials: peer.value };
   return await deps.serve(
-    Object.freeze({ ...config, ...tokens?.hashes, metricsTokenHash: metrics.value }),
+    Object.freeze({ ...config, ...tokens?.hashes, metricsTokenHashes: metrics.value }),
   );
 }
 

@@ -61,6 +61,11 @@ test.each<[unknown[], string]>([
 const read = (env: object, more?: object) =>
   readSettings([{ env }, more], { shape: accessShape, readFile: (path) => `in-${path}` });
 
+test('a token file with two tokens gives the first', () => {
+  const env = { KVORUM_ENDPOINT: 'a:1', KVORUM_TOKEN_FILE: 'new\nold\n' };
+  expect(read(env).token).toBe('in-new');
+});
+
 test('a token of the environment goes with its own address', () => {
   const up = { DENO_KV_DEFAULT_PATH: 'http://up/shop', DENO_KV_ACCESS_TOKEN: 'up' };
   const init = {

@@ -1,4 +1,5 @@
 /** The examples in docs/internals/formats.md and golden/format-examples.txt, encoded by the current code. */
+import { storeFileTokens } from '../../../storage/identity/stored-file-tokens.ts';
 import { storeTimeout } from '../../../storage/identity/stored-timeout.ts';
 import { asLogIndex, asNodeId, asTerm, asWallMs } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
@@ -312,6 +313,10 @@ async function encodeFiles(): Promise<readonly (readonly [string, Uint8Array])[]
   const start = { incarnation: 7, startedAtMs: 1_700_000_000_258, isRolledBack: false };
   await storePeerStarts('/node', new Map([[asNodeId('0123456789abcdee'), start]]), { disk });
   await storeTimeout({ directory: '/node', disk }, 500);
+  await storeFileTokens(
+    { directory: '/node', disk },
+    { admin: ['a'.repeat(64), 'b'.repeat(64)], full: [] },
+  );
   await writeHint(await disk.open('/node/hint', { create: true }), owner, 2);
   return [
     ['identity', disk.contents('/node/identity') ?? new Uint8Array()],
@@ -322,6 +327,7 @@ async function encodeFiles(): Promise<readonly (readonly [string, Uint8Array])[]
     ],
     ['peers', disk.contents('/node/peers') ?? new Uint8Array()],
     ['timeout', disk.contents('/node/timeout') ?? new Uint8Array()],
+    ['file-tokens', disk.contents('/node/file-tokens') ?? new Uint8Array()],
     ['hint', disk.contents('/node/hint') ?? new Uint8Array()],
   ];
 }
