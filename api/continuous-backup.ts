@@ -1,4 +1,5 @@
 /** Continuous backup: the operator's calls. */
+import type { BackupSetting } from './model/index.ts';
 
 export const backupLimits = {
   targetCharactersMax: 1024,
@@ -21,7 +22,7 @@ export type TargetReport = {
   readonly warnings: readonly string[];
   /** The cluster's continuous backups there were kept for at least this long. */
   readonly keptMs: number;
-  /** The newest of them is encrypted. */
+  /** The target holds an encrypted backup, of any cluster. */
   readonly isEncrypted: boolean;
 };
 
@@ -30,4 +31,6 @@ export type ProbeResult = {
   readonly nodeIds: readonly string[];
   /** Absent if the probe is removed, and from release 0.2.0. */
   readonly report?: TargetReport | undefined;
+  /** The setting that continuous backup had last, while it is off. */
+  readonly stopped?: BackupSetting | undefined;
 };

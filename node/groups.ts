@@ -2,7 +2,7 @@
 import { firstClusterVersion } from '../api/model/index.ts';
 import { ignoreFailure } from '../base/errors.ts';
 import { GroupCaller, withStreamTimeouts } from '../rpc/index.ts';
-import { groupDefaults, Groups } from '../service/index.ts';
+import { groupDefaults, Groups, type ContinuousBackup } from '../service/index.ts';
 import type { UsageMeter } from '../storage/index.ts';
 import { healthLimitsOf } from './health/limits.ts';
 import { quorumHealthOf } from './health/quorum-health.ts';
@@ -29,7 +29,7 @@ export async function findVersionCeiling(
 export function startGroups(
   settings: NodeSettings,
   ports: NodePorts,
-  parts: CoreParts,
+  parts: CoreParts & { readonly backup: ContinuousBackup },
   usage: UsageMeter,
   onCeilingRaised: () => void,
 ): Groups {

@@ -43,7 +43,7 @@ export type Seed<Built> = {
   readonly directory: string;
   /** The highest index known to exist in the old cluster, if that is beyond the state's. */
   readonly lastIndex?: number;
-  /** Switches continuous backup off, because the old cluster may still write to its repository. */
+  /** Switches continuous backup off, because the old cluster may still write to its repository. The setting is kept. */
   readonly stopsBackup?: boolean;
   /** If present, `build` finds what an earlier call has left in `path`. Returns true to leave that for the next call too. */
   readonly keepsUnfinished?: (path: string) => Promise<boolean>;

@@ -41,6 +41,7 @@ function saveCommand(run: RunBackup): Command {
     .option('--resume', 'continue an interrupted save, even if it lacks later writes')
     .option('--fresh', 'begin a new backup, although an interrupted save could continue')
     .addOption(encryptToOption())
+    .option('--no-encrypt', 'save in clear, although the target holds encrypted backups')
     .addHelpText('after', saveHelp)
     .action(async (target: string, raw: SaveOptions, command: Command) => {
       const { saveBackup } = await import('./save/save.ts');
@@ -54,9 +55,9 @@ function listCommand(run: RunBackup): Command {
 
 function verifyCommand(run: RunBackup): Command {
   return inspectCommand(run, 'verify')
-    .description('check every byte of a backup, without a cluster')
+    .description('check every byte of a backup, and that continuous backup keeps up')
     .option('--replay', 'also restore it into TMPDIR, and compare the state hashes')
-    .option('--fail-on-gap', 'exit with 9 if the log has a gap, or the backup was off for a time');
+    .option('--fail-on-gap', 'has no effect: a gap always fails the check');
 }
 
 function inspectCommand(run: RunBackup, name: 'list' | 'verify'): Command {

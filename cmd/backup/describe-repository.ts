@@ -1,7 +1,8 @@
 /** Describes what a repository holds and can restore, for people and in JSON. */
+import type { ClusterId } from '../../base/brand.ts';
 import { formatBytes, formatTime, longCountOf } from '../../base/format.ts';
 import { findIntervals, lacksPieces } from '../../storage/backup/index.ts';
-import type { GroupLabel, History } from '../../storage/backup/index.ts';
+import type { GroupLabel, History, Interval } from '../../storage/backup/index.ts';
 import { formatTable } from '../common/output.ts';
 import type { BackupContext } from './context.ts';
 import { groupToText, pointToJson, pointToText } from './describe.ts';
@@ -14,7 +15,7 @@ export type ShownHistory = History & {
 export type ClusterHistories = {
   readonly current: ShownHistory;
   readonly abandoned: readonly ShownHistory[];
-  readonly clusterId: string;
+  readonly clusterId: ClusterId;
   readonly group: GroupLabel | undefined;
 };
 
@@ -30,17 +31,15 @@ export function describeRepository(
   };
 }
 
-/**
- * Names the times that the current history cannot restore. An abandoned history no longer changes. The time before a
- * full backup in `aheadOfLog` is still being shipped.
- */
-export function describeGaps(
-  { clusterId, group, current }: ClusterHistories,
-  aheadOfLog: readonly string[],
-): readonly string[] {
-  const cluster = `cluster ${clusterId}${groupToText(group)}`;
-  const settled = current.objects.filter(({ name }) => !aheadOfLog.includes(name));
-  return describeBreaks(settled).map((line) => `${line} in ${cluster}`);
+/** Names the gaps that failures have left in the current history. An abandoned history no longer changes. */
+export function describeGaps({ clusterId, group, current }: ClusterHistories): readonly string[] {
+  return current.objects
+    .filter((object) => object.kind === 'gap')
+    .map((gap) => `${gapToText(gap)} in cluster ${clusterId}${groupToText(group)}`);
+}
+
+function gapToText({ first, last }: Pick<Interval, 'first' | 'last'>): string {
+  return `gap: from ${pointToText(first)} to ${pointToText(last)}`;
 }
 
 function describeCluster(
@@ -160,8 +159,5 @@ function describeBreaks(objects: History['objects']): readonly string[] {
       return [];
     return `no log: from ${pointToText(from)} to ${pointToText(to)}`;
   });
-  return [
-    ...gaps.map(({ first, last }) => `gap: from ${pointToText(first)} to ${pointToText(last)}`),
-    ...unrecorded,
-  ];
+  return [...gaps.map(gapToText), ...unrecorded];
 }

@@ -77,8 +77,24 @@ export async function untilAborted<Result>(
   return await work;
 }
 
+export type EncryptionOptions = {
+  readonly encryptTo?: readonly string[];
+  /** False with `--no-encrypt`. */
+  readonly encrypt?: boolean;
+};
+
+/** Returns the public keys: none with `--no-encrypt`, and undefined if the user has not chosen. */
+export async function readEncryption(
+  { encryptTo, encrypt = true }: EncryptionOptions,
+  io: CommandIo,
+): Promise<readonly string[] | undefined> {
+  if (!encrypt && encryptTo !== undefined)
+    throw new UsageError('--encrypt-to and --no-encrypt exclude each other');
+  return encrypt ? encryptTo && (await readRecipients(encryptTo, io)) : [];
+}
+
 /** Reads `--encrypt-to`: public keys, or files of them. A key file stands for the public key in its comment. */
-export async function readRecipients(
+async function readRecipients(
   values: readonly string[],
   io: CommandIo,
 ): Promise<readonly string[]> {

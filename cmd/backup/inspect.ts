@@ -20,8 +20,9 @@ import {
 } from '../../storage/backup/restore/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { BackupContext } from './context.ts';
+import { findLapses } from './continuous/health.ts';
 import { archiveToJson, archiveToText } from './describe.ts';
-import { describeGaps, describeRepository } from './describe-repository.ts';
+import { describeRepository } from './describe-repository.ts';
 import type { ClusterHistories, Result } from './describe-repository.ts';
 import { UsageError } from '../common/errors.ts';
 import { findSource } from './find-source.ts';
@@ -35,12 +36,15 @@ const problemsShownMax = 20;
 export type InspectOptions = {
   readonly identity?: readonly string[];
   readonly replay?: boolean;
-  readonly failOnGap?: boolean;
 };
 
 type Inspect = (
   source: Location,
-  how: Required<Omit<InspectOptions, 'identity'>> & { readonly identities: readonly string[] },
+  how: {
+    readonly identities: readonly string[];
+    readonly replay: boolean;
+    readonly isOwn: boolean;
+  },
   context: BackupContext,
 ) => Promise<Result>;
 
@@ -48,7 +52,7 @@ type Inspect = (
 export async function inspectBackup(
   context: BackupContext,
   given: string | undefined,
-  { identity = [], replay = false, failOnGap = false }: InspectOptions,
+  { identity = [], replay = false }: InspectOptions,
   inspect: Inspect,
 ): Promise<number> {
   const text = given ?? (await findSource(context));
@@ -57,7 +61,7 @@ export async function inspectBackup(
   const identities = await readIdentities(identity, context.io);
   const source = await openSource(text, context.io);
   try {
-    const work = inspect(source, { identities, replay, failOnGap }, context);
+    const work = inspect(source, { identities, replay, isOwn: given === undefined }, context);
     // A replay ends by itself, and must remove its files first.
     const result = await (replay ? work : untilAborted(work, context.signal));
     await context.output.printResult(result.text, result.json);
@@ -67,7 +71,7 @@ export async function inspectBackup(
   }
 }
 
-export const verify: Inspect = async (source, { identities, replay, failOnGap }, context) => {
+export const verify: Inspect = async (source, { identities, replay, isOwn }, context) => {
   const { database } = context.options;
   const progress = new ByteProgress('verifying', context);
   const store = withPatientReads(source.store, context, progress.warn);
@@ -97,6 +101,7 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
       };
     }
     const location = store.locate('');
+    const listedAtMs = context.clock.wall();
     const repository = await readRepository(store);
     const clusters = clustersOf(repository, database);
     if (clusters.length === 0) throw new BackupError('NOT_FOUND', `${location} holds no backup`);
@@ -105,7 +110,6 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
       all.flatMap(({ objects }) => objects).reduce((sum, { bytes }) => sum + bytes, 0),
     );
     let problems: readonly string[] = [];
-    const aheadOfLog: string[] = [];
     for (const { clusterId, current, abandoned } of clusters) {
       if (current.objects.length === 0)
         problems = [
@@ -113,9 +117,7 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
           `history ${current.number} of cluster ${clusterId} has no full backup`,
         ];
       for (const { objects } of [current, ...abandoned]) {
-        const verified = await verifyRepository(repository.store, objects, options);
-        aheadOfLog.push(...verified.aheadOfLog);
-        let found = verified.problems;
+        let found = await verifyRepository(repository.store, objects, options);
         if (replayHash !== undefined && found.length === 0)
           found = await rehearse(
             objects,
@@ -126,15 +128,15 @@ export const verify: Inspect = async (source, { identities, replay, failOnGap },
       }
     }
     // One group's folder may be verified alone.
-    if (problems.length === 0 && repository.store === store)
-      problems = await findMissingGroups(repository, { store, identities, signal });
-    requireNone(problems, location);
+    const groups =
+      problems.length === 0 && repository.store === store
+        ? await checkGroups(repository, { store, identities, signal })
+        : undefined;
+    requireNone(groups?.problems ?? problems, location);
     const stamped = await withStamps(clusters, { store: repository.store, identities, signal });
-    if (failOnGap)
-      requireNone(
-        stamped.flatMap((cluster) => describeGaps(cluster, aheadOfLog)),
-        location,
-      );
+    const removed = groups?.removed ?? new Set();
+    const subject = { location, repository, clusters: stamped, listedAtMs, isOwn, removed };
+    requireNone(await findLapses(subject, context), location);
     const { text, json } = describeRepository(location, stamped, context);
     return {
       text: `${text}\n\n${location} is intact: ${formatBytes(progress.bytes)}${replayed}`,
@@ -179,16 +181,17 @@ function requireNone(problems: readonly string[], location: string): void {
   );
 }
 
-/** The newest full backup of a cluster names its groups, and each must have one. */
-async function findMissingGroups(
+/** The newest full backup of a cluster names its groups, and each must have one. `removed` has the cluster ids of former groups. */
+async function checkGroups(
   { objects, groups }: Repository,
   options: SourceOptions,
-): Promise<readonly string[]> {
+): Promise<{ readonly problems: readonly string[]; readonly removed: ReadonlySet<string> }> {
   const fulls = objects
     .filter((object) => object.kind === 'full')
     .filter(({ database }) => database === undefined)
     .toSorted((a, b) => b.savedAt - a.savedAt);
   const problems: string[] = [];
+  const removed = new Set<string>();
   for (const rootId of new Set(Array.from(groups.values(), (group) => group.rootId))) {
     const own = fulls.filter(({ clusterId }) => groups.get(clusterId)?.rootId === rootId);
     const header = own[0] && (await readHeader(own[0].name, options));
@@ -196,8 +199,11 @@ async function findMissingGroups(
     for (const [number, name] of header.group?.names.entries() ?? [])
       if (name !== '' && !own.some(({ clusterId }) => groups.get(clusterId)?.number === number))
         problems.push(`group ${name} of cluster ${rootId} has no full backup`);
+    for (const [clusterId, group] of groups)
+      if (group.rootId === rootId && header.group?.names[group.number] === '')
+        removed.add(clusterId);
   }
-  return problems;
+  return { problems, removed };
 }
 
 function requireDatabase(

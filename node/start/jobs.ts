@@ -73,7 +73,9 @@ export function startJobs(
   late.health.set(health);
   const damageCare = startDamageCare(ports, core);
   if (settings.autoHeal === true && runs('healing')) watchRoomForSnapshots(ports, core);
-  const groups = startGroups(settings, writerPorts, core, usage, () => versions.wake());
+  const groups = startGroups(settings, writerPorts, { ...core, backup }, usage, () =>
+    versions.wake(),
+  );
   late.groups.set(groups);
   const relay = new Relay({
     clock,

@@ -2,11 +2,14 @@
  * Continuous backup on one node: serves the operator's calls, runs a `Shipper` while the node leads, and tells
  * compaction which entries to keep. Every node keeps them, because any may have to ship them after a failover.
  */
-import { BackupTargetError } from '../../api/index.ts';
+import { BackupTargetError, InvalidRequestError } from '../../api/index.ts';
 import type { BackupProbe, BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
-import type { ContinuousBackupPort, FirstGroup } from '../ports/admin.ts';
+import type { BackupGroups, ContinuousBackupPort } from '../ports/admin.ts';
 import type { Gateway } from '../ports/gateway.ts';
+import { asMonotonicMs } from '../../base/brand.ts';
 import type { ClusterId, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
+import { pause } from '../../base/clock.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { DiskStatus } from '../../base/node-state.ts';
@@ -52,6 +55,9 @@ const defaultLimits: BackupLimits = {
 const responseMs = 250;
 /** How long a stopping leader waits for the store. */
 const flushMs = 2000;
+const shippedPollMs = 100;
+/** The share of its time for which a stop waits for the last commits. The rest is for its own commit. */
+const stopWaitShare = 0.8;
 
 export type ContinuousBackupDeps = Pick<
   ShipperDeps,
@@ -77,6 +83,7 @@ type Running = {
   readonly term: Term;
   readonly setAt: LogIndex;
   readonly history: number | undefined;
+  readonly target: string;
   readonly shipper: Shipper;
   readonly abort: AbortController;
 };
@@ -94,6 +101,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
   #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
   #steadyClock: SteadyClock | undefined;
   #isClosed: boolean;
+  /** Settles once the target knows of the last stop, or has failed to learn of it. */
+  #notingStop = Promise.resolve();
 
   constructor(deps: ContinuousBackupDeps) {
     this.#deps = deps;
@@ -159,6 +168,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
     }
     before?.abort.abort();
     this.#running = undefined;
+    if (before !== undefined && before.term === term && before.target !== state?.setting.target)
+      this.#notingStop = this.#noteStop(before).catch(onFatal);
     if (term === undefined || state === undefined) return;
     const { setting, setAt } = state;
     if (this.#leadership?.term !== term) this.#leadership = { term, mayHaveStored: false };
@@ -177,7 +188,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
       openRepository: async () => await this.#open({ ...setting, history }),
       signal: abort.signal,
     });
-    this.#running = { term, setAt, history, shipper, abort };
+    this.#running = { term, setAt, history, target: setting.target, shipper, abort };
     shipper.run().catch(onFatal);
   }
 
@@ -185,8 +196,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   async flush(): Promise<void> {
     const { clock, onFatal } = this.#deps;
     const shipper = this.#running?.shipper;
-    if (shipper === undefined) return;
-    await within(clock, flushMs, shipper.flush().catch(onFatal));
+    await within(clock, flushMs, shipper?.flush().catch(onFatal) ?? this.#notingStop);
   }
 
   /** Does not wait for the store. The next leader ships what is left. */
@@ -200,25 +210,40 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const name = `${id}-${this.#deps.nodeId}`;
     const { names, report } = await this.#probe(
       { target, recipients: [] },
-      { name, removes },
+      { name, removes, inspects: !removes },
       deadline,
     );
     const nodeIds = names.flatMap((each) =>
       each.startsWith(`${id}-`) ? each.slice(id.length + 1) : [],
     );
-    return { nodeIds, report };
+    return { nodeIds, report, stopped: this.#deps.stateMachine.stoppedBackup };
   }
 
-  async start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
-    const { nodeId, stateMachine } = this.#deps;
-    await this.#probe(setting, { name: nodeId, removes: true }, deadline).catch(
-      (error: unknown) => {
-        // A shorter retention is the way to free a full target.
-        const isCurrent = setting.target === stateMachine.backup?.setting.target;
-        if (!(error instanceof TargetFullError && isCurrent)) throw error;
-      },
-    );
-    await this.#set(setting, deadline, first);
+  async start(
+    setting: BackupSetting,
+    deadline: MonotonicMs,
+    groups?: BackupGroups,
+    { noEncrypt = false } = {},
+  ): Promise<void> {
+    const { nodeId, stateMachine, gateway } = this.#deps;
+    const needsConsent = setting.recipients.length === 0 && !noEncrypt;
+    // A node that lags may not know of the keys yet.
+    if (needsConsent) await gateway.readBarrier({ deadline });
+    const current = stateMachine.backup?.setting;
+    const isCurrent = setting.target === current?.target;
+    const probe = { name: nodeId, removes: true, inspects: needsConsent && !isCurrent };
+    const found = await this.#probe(setting, probe, deadline).catch((error: unknown) => {
+      // A shorter retention is the way to free a full target.
+      if (error instanceof TargetFullError && isCurrent) return undefined;
+      throw error;
+    });
+    const hadKeys = ((current ?? stateMachine.stoppedBackup)?.recipients.length ?? 0) > 0;
+    if (needsConsent && (hadKeys || found?.report?.isEncrypted === true)) {
+      throw new InvalidRequestError(
+        'Earlier backups are encrypted, and these would not be. Give recipients, or set no_encrypt.',
+      );
+    }
+    await this.#set(setting, deadline, groups);
   }
 
   async findUnshipped(deadline: MonotonicMs): Promise<BackupPoint | undefined> {
@@ -231,30 +256,76 @@ export class ContinuousBackup implements ContinuousBackupPort {
     return last && { ...last, ...stampOfPoint(stateMachine.catalog, last.index) };
   }
 
-  async stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void> {
-    await this.#set(undefined, deadline, first);
+  /** Waits for the commits that this group has acknowledged so far. Returns the reason if the target still lacks some. */
+  async awaitShipped(deadline: MonotonicMs): Promise<string | undefined> {
+    const { clock } = this.#deps;
+    const last = await this.findUnshipped(deadline);
+    for (let { status } = this; status !== undefined; { status } = this) {
+      if ((status.restorable?.index ?? 0) >= (last?.index ?? 0)) break;
+      if (clock.monotonic() + shippedPollMs >= deadline || this.#isClosed)
+        return status.problem?.message ?? 'the store did not take them in time';
+      await pause(clock, shippedPollMs);
+    }
+    return undefined;
+  }
+
+  async stop(deadline: MonotonicMs, groups?: BackupGroups, { atOnce = false } = {}): Promise<void> {
+    if (!atOnce) await this.#requireShipped(deadline, groups);
+    await this.#set(undefined, deadline, groups);
+  }
+
+  async #requireShipped(deadline: MonotonicMs, groups: BackupGroups | undefined): Promise<void> {
+    const { clock, gateway, stateMachine } = this.#deps;
+    await gateway.readBarrier({ deadline });
+    if (stateMachine.backup === undefined) return;
+    const now = clock.monotonic();
+    const until = asMonotonicMs(now + stopWaitShare * (deadline - now));
+    const [own, others = []] = await Promise.all([
+      this.awaitShipped(until),
+      groups?.awaitShipped(until),
+    ]);
+    const reason = own ?? others[0];
+    if (reason === undefined) return;
+    throw new BackupTargetError(
+      `the backup stays on, because the target may lack the last commits: ${reason}. Try again, or set at_once to give them up`,
+    );
+  }
+
+  /** Without this note, `backup verify` takes the old watermark for a backup that has stalled. */
+  async #noteStop({ target, history }: Running): Promise<void> {
+    const { timeoutMs } = this.#limits;
+    await this.#calls
+      .run(target, { timeoutMs, signal: this.#closed.signal }, async (signal) => {
+        const repository = await this.#open({ target, recipients: [], history });
+        try {
+          await repository.noteStop?.(signal);
+        } finally {
+          repository.close();
+        }
+      })
+      .catch(ignoreFailure);
   }
 
   async #set(
     setting: BackupSetting | undefined,
     deadline: MonotonicMs,
-    first?: FirstGroup,
+    groups?: BackupGroups,
   ): Promise<void> {
     const command = { kind: 'setBackup', setting } as const;
-    await (first?.write(command, deadline) ??
+    await (groups?.write(command, deadline) ??
       this.#deps.gateway.write(command, { deadline, user: undefined }));
   }
 
   async #probe(
     place: Place,
-    probe: { readonly name: string; readonly removes: boolean },
+    probe: { readonly name: string; readonly removes: boolean; readonly inspects: boolean },
     deadline: MonotonicMs,
   ): Promise<{ readonly names: readonly string[]; readonly report: TargetReport | undefined }> {
     const timeoutMs = Math.max(0, deadline - this.#deps.clock.monotonic() - responseMs);
     return await this.#calls.run(place.target, { timeoutMs }, async (signal) => {
       const repository = await this.#open(place);
       try {
-        const report = probe.removes ? undefined : await repository.inspect?.(signal);
+        const report = probe.inspects ? await repository.inspect?.(signal) : undefined;
         return { names: await repository.probe(probe, signal), report };
       } finally {
         repository.close();

@@ -1,6 +1,7 @@
 /**
  * Removes what a repository no longer needs: abandoned uploads, and everything before the newest intact full backup that
- * is at least `keepMs` old. It only lists, reads and deletes, so it also works on a store that is full.
+ * is at least `keepMs` old. As many full backups as the setting implies stay, however old they seem. Retention only lists,
+ * reads and deletes, so it also works on a store that is full.
  */
 import { BackupTargetError } from '../../api/index.ts';
 import { Backoff } from '../../base/backoff.ts';
@@ -114,7 +115,7 @@ export class Retention {
     const own = holdsFull(fulls, full)
       ? fulls.filter(({ last }) => last.index <= (full?.index ?? 0))
       : [];
-    const base = await this.#findBase(own.filter(isOld), own[0]);
+    const base = await this.#findBase(this.#withoutNewest(own).filter(isOld), own[0]);
     // Full backups go first, so that only one which the store refuses again is left without its log.
     const isClear = await this.#removeAll(own.filter(({ last }) => last.index < base));
     if (lacksSpace()) await this.#removeIncomplete(fulls);
@@ -123,6 +124,16 @@ export class Retention {
     const { gaps, hasUnstoredGap } = recorder.progress;
     const recent = gaps.filter(({ until }) => until === undefined || until.timeMs > sinceMs);
     if (!hasUnstoredGap && recent.length < gaps.length) recorder.update({ gaps: recent });
+  }
+
+  /**
+   * Returns the backups that may become the oldest. Under a clock that stays ahead all look old, but their number is
+   * still right. In a full store only the age counts, or the log would stall.
+   */
+  #withoutNewest(fulls: readonly StoredObject[]): readonly StoredObject[] {
+    const { keepMs, everyMs, lacksSpace } = this.#deps;
+    const laterMin = lacksSpace() ? 0 : Math.floor(keepMs / everyMs);
+    return fulls.slice(0, Math.max(1, fulls.length - laterMin));
   }
 
   /** A recent jump of the clock leaves a hole between the backups, as an idle time does. Returns Infinity without one. */

@@ -91,6 +91,7 @@ export class Shipper {
   #checkAt: number;
   #countAt = 0;
   #logCheckAt = 0;
+  #isAnnounced = false;
 
   constructor(setting: BackupSetting, progress: BackupProgress, deps: ShipperDeps) {
     this.#setting = setting;
@@ -417,7 +418,7 @@ export class Shipper {
   async #checkTarget(): Promise<'rest'> {
     const { clock, limits, logger } = this.#deps;
     const now = clock.monotonic();
-    if (now < this.#checkAt) return 'rest';
+    if (now < this.#checkAt) return await this.#announce();
     const claimed = this.#recorder.progress;
     const lacksFull = await this.#lacksFull();
     // Another file system may have appeared at the same path.
@@ -443,6 +444,16 @@ export class Shipper {
     // During a gap, the cursor belongs to the full backup that will close the gap.
     if (remains.hasGap && progress.shipped !== undefined) this.#log.cursor = undefined;
     this.#recorder.update(withLoss(progress, remains));
+    return 'rest';
+  }
+
+  /** The first watermark does not wait for a check: a backup that fails within its first minute must look stalled too. */
+  async #announce(): Promise<'rest'> {
+    const hasLog =
+      this.#log.complete !== undefined && this.#recorder.progress.shipped !== undefined;
+    if (this.#isAnnounced || !hasLog || this.#repository?.putWatermark === undefined) return 'rest';
+    if (!(await this.#lacksFull())) await this.#putWatermark();
+    this.#isAnnounced = true;
     return 'rest';
   }
 

@@ -72,6 +72,7 @@ export type GroupDeps = {
   >;
   readonly gateway: Gateway;
   readonly usage: Pick<UsageMeter, 'usageOf' | 'refresh'>;
+  readonly backup: { awaitShipped(deadline: MonotonicMs): Promise<string | undefined> };
   readonly membership: () => Membership;
   /** How many voters could not commit a write now. Only a leader knows. */
   readonly impairedVoters: () => number;

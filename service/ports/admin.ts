@@ -42,15 +42,27 @@ export interface CompactionPort {
 export interface ContinuousBackupPort {
   /** Writes this node's probe. */
   probe(probe: BackupProbe, deadline: MonotonicMs): Promise<ProbeResult>;
-  /** Tries the target from this node, then commits the setting. */
-  start(setting: BackupSetting, deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
+  /** Tries the target from this node, then commits the setting. Only `noEncrypt` lets clear backups follow encrypted ones. */
+  start(
+    setting: BackupSetting,
+    deadline: MonotonicMs,
+    groups?: BackupGroups,
+    options?: { readonly noEncrypt: boolean },
+  ): Promise<void>;
   /** Returns the newest acknowledged change that the target cannot restore yet. */
   findUnshipped(deadline: MonotonicMs): Promise<BackupPoint | undefined>;
-  stop(deadline: MonotonicMs, first?: FirstGroup): Promise<void>;
+  /** Unless `atOnce`, first waits for the last commits, and leaves the backup on if they are not shipped. */
+  stop(
+    deadline: MonotonicMs,
+    groups?: BackupGroups,
+    options?: { readonly atOnce: boolean },
+  ): Promise<void>;
 }
 
-/** Commits the setting in the first group, which the others follow. */
-export type FirstGroup = {
+export type BackupGroups = {
+  /** Waits until the backups of the other groups have their last commits. Returns why some have not. */
+  awaitShipped(deadline: MonotonicMs): Promise<readonly string[]>;
+  /** Commits the setting in the first group, which the others follow. */
   write(
     command: { readonly kind: 'setBackup'; readonly setting: BackupSetting | undefined },
     deadline: MonotonicMs,

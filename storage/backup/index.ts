@@ -18,12 +18,15 @@ export type { ArchiveHeader } from './format/header.ts';
 export { decodePosition, openArchive, relayArchive } from './format/read-archive.ts';
 export { openFullBackup } from './full-backup.ts';
 export type { FullBackup } from './full-backup.ts';
+export { holdsEncrypted } from './holds-encrypted.ts';
 export { findHistories, latestTimeOf } from './histories.ts';
 export type { Histories, History } from './histories.ts';
 export { findIntervals } from './intervals.ts';
 export type { Interval, RestorePlan } from './intervals.ts';
 export {
   byCluster,
+  folderOf,
+  isContinuousFull,
   lacksPieces,
   listRepository,
   nameOfArchive,

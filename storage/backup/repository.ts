@@ -5,6 +5,7 @@
  *     CLUSTER/log/FIRST-LAST-FIRSTTIME-LASTTIME.kvlog[.age]
  *     CLUSTER/gap/FIRST-LAST-FIRSTTIME-LASTTIME
  *     CLUSTER/watermark/INDEX-TIME
+ *     CLUSTER/watermark/stopped
  *     CLUSTER/history/NUMBER-SINCE
  *     CLUSTER/group/ROOT-NUMBER-NAME
  *     CLUSTER/unfinished/ID~NAME
@@ -25,6 +26,7 @@ import { parseMarker } from './uploads/upload.ts';
 
 /** So many indexes are checked at a time, because a store's latency would set the pace. */
 const checksMax = 8;
+const stopName = 'stopped';
 
 /** `history` is absent for the first. */
 type Place = { readonly clusterId: ClusterId; readonly history?: number | undefined };
@@ -50,6 +52,8 @@ export type Repository = {
   readonly groups: ReadonlyMap<string, GroupLabel>;
   /** The names of the full backups that are being stored or removed, or were abandoned. */
   readonly unfinished?: readonly string[];
+  /** The time of the last watermark, by its folder. A backup that was stopped has none. */
+  readonly heartbeats?: ReadonlyMap<string, number>;
 };
 
 type FullName = Described & {
@@ -87,6 +91,11 @@ export function folderOf(
 /** An empty object, which records that no data changed from the entry `index` until `time`. */
 export function nameOfWatermark(place: Place, { index, time }: LogPoint): string {
   return `${watermarkStem(place, index)}-${timeText(time)}`;
+}
+
+/** An empty object, which records that continuous backup was turned off, or moved to another target. */
+export function nameOfStop(place: Place): string {
+  return folderOf(place, 'watermark') + stopName;
 }
 
 function watermarkStem(place: Place, index: number): string {
@@ -187,6 +196,8 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
   const starts: HistoryStart[] = [];
   const groups = new Map<string, GroupLabel>();
   const watermarks = new Map<string, WallMs | undefined>();
+  const heartbeats = new Map<string, number>();
+  const stopped: string[] = [];
   const marked = new Set<string>();
   const pieceBytes = new Map<string, number>();
   for await (const stored of store.list('')) {
@@ -200,7 +211,12 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
     for (const label of parseLabels(name)) groups.set(...label);
     const [, stem, time] = /^(\w+\/watermark.*)-(.+Z)$/.exec(name) ?? [];
     if (stem !== undefined) watermarks.set(stem, parseTime(time));
+    const folder = name.slice(0, name.lastIndexOf('/') + 1);
+    if (stem !== undefined)
+      heartbeats.set(folder, Math.max(heartbeats.get(folder) ?? 0, parseTime(time) ?? 0));
+    if (name === folder + stopName) stopped.push(folder);
   }
+  for (const folder of stopped) heartbeats.delete(folder);
   const objects = await checkFulls(store, listed, prefix);
   for (const name of pieceBytes.keys()) if (parseName(name) !== undefined) marked.add(name);
   for (const object of objects) {
@@ -217,6 +233,7 @@ async function readNames(store: Store, prefix: string): Promise<Repository> {
     starts,
     groups,
     unfinished: [...marked].toSorted(),
+    heartbeats,
   };
 }
 

@@ -61,21 +61,15 @@ export async function verifyArchive(
   return { header, isEncrypted, count, lastCrc, shippedIndex };
 }
 
-type VerifiedHistory = {
-  readonly problems: readonly string[];
-  /** The names of full backups that were stored before the log reached them. The log follows, or records a gap. */
-  readonly aheadOfLog: readonly string[];
-};
-
 /**
- * Reads every archive of one history, and checks that they fit together. Throws `BackupError` if it cannot tell,
- * because the store fails or a key is missing.
+ * Reads every archive of one history, and checks that they fit together. Returns the problems. Throws `BackupError` if it
+ * cannot tell, because the store fails or a key is missing.
  */
 export async function verifyRepository(
   store: ObjectReader,
   objects: readonly RepositoryObject[],
   options: VerifyOptions,
-): Promise<VerifiedHistory> {
+): Promise<readonly string[]> {
   const problems: string[] = [];
   const shipped = new Map<string, number>();
   /** What the first archive to say so says about an entry or a state. */
@@ -127,12 +121,7 @@ export async function verifyRepository(
     problems.push(`${log} lacks the entries ${first} to ${last}`);
   if (objects.some(({ kind }) => kind === 'log') && !objects.some(isWholeFull))
     problems.push(`${log} has no full backup to start from`);
-  const logEnd = objects.reduce(
-    (end, { kind, last }) => (kind === 'log' ? Math.max(end, last.index) : end),
-    0,
-  );
-  const ahead = objects.filter(({ name, last }) => shipped.has(name) && last.index > logEnd);
-  return { problems: problems.toSorted(), aheadOfLog: ahead.map(({ name }) => name) };
+  return problems.toSorted();
 }
 
 function isWholeFull(object: RepositoryObject): boolean {

@@ -4,6 +4,8 @@ import { type LogIndex, asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Membership } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
+import { CorruptionError } from '../errors.ts';
+import { decodeBackupState, encodeStoppedBackup } from './backup/backup-codec.ts';
 import { CheckedEngine } from './checked-engine.ts';
 import { putLookupMarker } from './lookup-marker.ts';
 import { journalOfSnapshot } from './memtable/apply-journal.ts';
@@ -15,6 +17,7 @@ import {
   metaAppliedKey,
   metaBackupKey,
   metaJumpsKey,
+  metaStoppedBackupKey,
   slotsPrefix,
   snapshotMarkerKey,
   textOfBytes,
@@ -62,20 +65,32 @@ export async function detachState(stored: Engine, options: DetachOptions): Promi
   const engine = new CheckedEngine(stored, metaAppliedKey);
   const mark = markOf(engine);
   const { index, writes } = await restartStamps(engine, mark, options);
-  const keys = [
-    mismatchMarkerKey,
-    snapshotMarkerKey,
-    ...(options.stopsBackup ? [metaBackupKey] : []),
-  ];
+  const keys = [mismatchMarkerKey, snapshotMarkerKey];
   for (const { prefix, restore } of recordKinds) {
     if (restore === 'delete') await forEachRecord(engine, prefix, (key) => keys.push(key));
   }
   const deletes = keys.map((key) => ({ kind: 'delete', key }) as const);
   // The new index may be one at which nodes compare hashes. A node that joins later knows only `compared` for it.
   const hash = { chain: mark.hash.chain, compared: mark.hash.chain };
-  const detached = [...writes, ...detachGroup(engine, index)];
+  const stopped = options.stopsBackup ? stopBackup(engine) : [];
+  const detached = [...writes, ...stopped, ...detachGroup(engine, index)];
   await engine.write([...deletes, ...detached, ...putMark(engine, { ...mark, index, hash })]);
   return index;
+}
+
+/** Keeps the setting at any cluster version: below `stoppedBackup`, apply neither reads nor changes that record. */
+function stopBackup(engine: Engine): readonly EngineWrite[] {
+  const deletion = { kind: 'delete', key: metaBackupKey } as const;
+  try {
+    const record = engine.get(metaBackupKey);
+    if (record === undefined) return [];
+    const value = encodeStoppedBackup(decodeBackupState(record).setting);
+    return [deletion, { kind: 'put', key: metaStoppedBackupKey, value }];
+  } catch (error) {
+    // A damaged setting must not prevent a salvage.
+    if (error instanceof CorruptionError) return [deletion];
+    throw error;
+  }
 }
 
 /** Folds the group's offset into the log index. A database keeps only the lead that it still needs (N-10). */

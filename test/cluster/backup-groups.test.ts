@@ -143,9 +143,7 @@ test('one command brings back a dropped or a lost database, and never its empty 
   await kvorum('kv set key "stray" --db used');
   await waitForBackups(['g1', 'g2']);
   expect((await cluster.client().groups.list()).ownerless).toEqual(['lost', 'forced']);
-  expect(await kvorum('backup restore @log/ --as dropped --dry-run')).toContain(
-    'reads the database "default"',
-  );
+  await expect(kvorum('backup restore @log/ --as dropped --dry-run')).rejects.toThrow('with --db');
   const refusal = await kvorum('backup restore @log/ --replace used').catch(String);
   const [at] = /--at \S+Z/.exec(refusal) ?? [];
   for (const name of [...lostNames, 'dropped']) {
@@ -153,6 +151,17 @@ test('one command brings back a dropped or a lost database, and never its empty 
     expect([(await read(name)).value, await listed(name)]).toMatchObject(['real', { name, quota }]);
   }
   expect(await listed('lost-old')).toBeUndefined();
+});
+
+test('the call StopBackup ships the last commit of another group, and the next start has the setting', async () => {
+  const { backup } = await cluster.client().status(cluster.node('g1').endpoint);
+  await kvorum('db create last --group g2');
+  await kvorum('kv set key "last" --db last');
+  await cluster.client().continuousBackup.stop({ atOnce: false });
+  await kvorum('backup restore @log/ --db last --as last-copy');
+  expect((await read('last-copy')).value).toBe('last');
+  const started = JSON.parse(await kvorum('backup start @log/ --output json'));
+  expect(started).toMatchObject({ everyMs: backup?.everyMs, keepMs: backup?.keepMs });
 });
 
 test('a stop on any node reaches every group', async () => {

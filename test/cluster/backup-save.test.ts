@@ -69,7 +69,8 @@ test.skipIf(lacksS3)(
     environment = before;
     expect(verified).toMatchObject({ code: 0, stderr: '' });
     expect(verified.stdout).toMatch(/is intact: 1[78]\.\d Mi?B/);
-    for (const result of [seeded, loaded]) expect(result).toMatchObject({ code: 0, stderr: '' });
+    expect(seeded).toMatchObject({ code: 0, stderr: expect.stringContaining('nothing later') });
+    expect(loaded).toMatchObject({ code: 0, stderr: '' });
     expect(loaded.stdout).toContain(`with ${entryCount} entries`);
     await using kv = await openKv(join(cluster.directory, 'restored'));
     expect((await kv.get([7])).value).toEqual(new Uint8Array(valueAt(7)));

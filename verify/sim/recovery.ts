@@ -156,6 +156,11 @@ export class Recovery {
     await backups?.checkEnd(async (holds) => await this.#until(serviceMs, holds));
   }
 
+  /** Comes last, because the checker of backups knows no time in which they are off. */
+  async stopBackups(): Promise<void> {
+    await this.#deps.users.backups?.checkStop(async (holds) => await this.#until(serviceMs, holds));
+  }
+
   /** In a run with bookings, lets transactions compete on the recovered cluster. */
   async stageContest(): Promise<void> {
     const { cluster, findings, users } = this.#deps;

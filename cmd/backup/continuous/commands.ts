@@ -7,7 +7,7 @@ import { encryptToOption } from '../key-options.ts';
 const startHelp = `
 The leader takes full backups and ships every commit within seconds. The nodes do the writing:
 a directory must be shared by all of them, and each needs the AWS_* settings in its environment.
-Run it again to change the setting: omitted options keep their values.
+Run it again to change the setting: omitted options keep their values, also after a stop or a restore.
 kvorum status shows what can be restored.
 
 Examples:
@@ -24,7 +24,7 @@ export function startCommand(run: RunBackup): Command {
       "how far back a restore can go; the cluster's older backups in the target are removed (at first: 7d)",
     )
     .addOption(encryptToOption())
-    .option('--no-encrypt', 'stop encrypting new backups')
+    .option('--no-encrypt', 'write new backups in clear, although earlier ones are encrypted')
     .option('--dry-run', 'only try the target from every node')
     .addHelpText('after', startHelp)
     .action(async (target: string, options: StartOptions, command: Command) => {
@@ -36,7 +36,10 @@ export function startCommand(run: RunBackup): Command {
 export function stopCommand(run: RunBackup): Command {
   return new Command('stop')
     .description('ship the last commits, turn continuous backup off, and keep what it has stored')
-    .option('--wait <duration>', 'how long to wait while shipping makes no progress (default: 20s)')
+    .option(
+      '--wait <duration>',
+      'fail if shipping makes no progress for this long; 0 stops at once, without the last commits (default: 20s)',
+    )
     .action(async (options: StopOptions, command: Command) => {
       const { stopBackup } = await import('./continuous.ts');
       await run(command, async (context) => await stopBackup(context, options));

@@ -1,7 +1,7 @@
 /** Actions of `backup start` and `backup stop`. */
 import { randomBytes } from 'node:crypto';
 import { posix, resolve } from 'node:path';
-import type { BackupStatus, ProbeResult, TargetReport } from '../../../api/index.ts';
+import type { BackupStatus, ProbeResult } from '../../../api/index.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import { exitCodes } from '../../exit-codes.ts';
@@ -12,7 +12,7 @@ import { expandHome } from '../../input/path.ts';
 import { CommandError, UsageError } from '../../common/errors.ts';
 import type { BackupContext } from '../context.ts';
 import { backupToJson, describePoint, describeSetting } from './status.ts';
-import { awaitLastCommits, reportMissing, waitMsDefault } from './last-commits.ts';
+import { awaitLastCommits, reportMissing, requireShipped, waitMsDefault } from './last-commits.ts';
 import { confirmSetting, findNodes, type ReachedNode } from './nodes.ts';
 import { completeSetting, readGiven } from './start-setting.ts';
 import type { SettingOptions } from './start-setting.ts';
@@ -36,15 +36,20 @@ export async function startBackup(
   for (const name of groups.flatMap(({ silent }) => silent))
     output.note(`${name} does not respond, so it could not try the target`);
   const nodes = groups.flatMap((group) => group.nodes);
-  const before = groups.find((group) => group.nodes.length > 0)?.backup;
+  const { backup: before, newest } = groups.find((group) => group.nodes.length > 0) ?? {};
   // A shorter retention is the way to free a full target.
   const mayBeFull = before?.target === target && raw.dryRun !== true;
-  const reports = await tryTarget(context, { target, mayBeFull }, nodes);
-  const { setting, missing } = completeSetting(
-    given,
-    before,
-    before?.target === target ? undefined : reports[0],
-  );
+  const results = await tryTarget(context, { target, mayBeFull }, nodes);
+  const reports = [...results.values()].flatMap(({ report }) => report ?? []);
+  const { setting, missing } = completeSetting(target, given, {
+    running: before,
+    stopped: results.get(newest?.nodeId ?? '')?.stopped,
+    // In an upgrade, some nodes see only the cluster's own backups.
+    found:
+      before?.target === target
+        ? undefined
+        : (reports.find((each) => each.isEncrypted) ?? reports[0]),
+  });
   if (missing.length > 0 && raw.dryRun !== true) throw new UsageError(missing.join('; '));
   for (const warning of new Set([...reports.flatMap(({ warnings }) => warnings), ...missing]))
     io.writeError(`warning: ${warning}\n`);
@@ -60,7 +65,11 @@ export async function startBackup(
   }
   signal.throwIfAborted();
   onSending('backup');
-  await client.continuousBackup.start({ target, everyMs, keepMs, recipients });
+  await client.continuousBackup.start({
+    target,
+    ...setting,
+    ...(raw.encrypt === false && { noEncrypt: true }),
+  });
   if (before !== undefined && before.target !== target) {
     output.note(`the backups in ${before.target} stay there, and no longer expire`);
   }
@@ -78,12 +87,15 @@ export async function stopBackup(context: BackupContext, { wait }: StopOptions):
   requireWholeCluster(context);
   const waitMs = wait === undefined ? waitMsDefault : valueOf('--wait', parseDuration(wait));
   const found = await findNodes(context);
-  const groups = found.some(({ backup }) => backup !== undefined)
+  const isOn = found.some(({ backup }) => backup !== undefined);
+  const groups = isOn
     ? await Promise.all(found.map(async (group) => await awaitLastCommits(context, group, waitMs)))
     : found;
+  if (waitMs > 0) requireShipped(groups);
   signal.throwIfAborted();
   onSending('backup');
-  await client.continuousBackup.stop();
+  // A backlog can outlast any call's deadline, so this command has waited itself. It has not if it saw no backup.
+  await client.continuousBackup.stop({ atOnce: isOn || waitMs === 0 });
   const confirmed = await confirmSetting(context, groups, (backup) => backup === undefined);
   const left = groups.map(({ name, backup }) =>
     backup?.restorable
@@ -119,17 +131,17 @@ function readTarget(text: string): string {
   );
 }
 
-/** Each node in turn writes a probe, and must see those of the nodes before it. */
+/** Each node in turn writes a probe, and must see those of the nodes before it. Returns the results by node id. */
 async function tryTarget(
   { client, io, signal }: BackupContext,
   { target, mayBeFull }: { readonly target: string; readonly mayBeFull: boolean },
   nodes: readonly ReachedNode[],
-): Promise<readonly TargetReport[]> {
+): Promise<ReadonlyMap<string, ProbeResult>> {
   const id = randomBytes(8).toString('hex');
   const probe = async ({ endpoint }: ReachedNode, removes: boolean): Promise<ProbeResult> =>
     await client.continuousBackup.probe(endpoint, { target, id, removes });
   const written: ReachedNode[] = [];
-  const reports: TargetReport[] = [];
+  const results = new Map<string, ProbeResult>();
   try {
     for (const node of nodes) {
       signal.throwIfAborted();
@@ -142,10 +154,9 @@ async function tryTarget(
         io.writeError(`warning: ${target} is full, so ${node.name} could not try it\n`);
         continue;
       }
-      const { nodeIds: seen, report } = result;
-      const unseen = written.find((other) => !seen.includes(other.id));
+      const unseen = written.find((other) => !result.nodeIds.includes(other.id));
       written.push(node);
-      if (report !== undefined) reports.push(report);
+      results.set(node.id, result);
       if (unseen === undefined) continue;
       const advice = target.startsWith('s3://')
         ? 'give every node the same AWS_ENDPOINT_URL'
@@ -154,7 +165,7 @@ async function tryTarget(
         `the nodes do not share ${target}: ${node.name} does not see what ${unseen.name} wrote there; ${advice}`,
       );
     }
-    return reports;
+    return results;
   } finally {
     // A probe that stays is empty and harmless.
     await Promise.allSettled(written.map(async (node) => await probe(node, true)));

@@ -3,6 +3,8 @@ import type { BackupStatus } from '../../../api/index.ts';
 import type { BackupPoint } from '../../../api/model/index.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { pauseUntilAborted } from '../../../base/waits.ts';
+import { CommandError } from '../../common/errors.ts';
+import { exitCodes } from '../../exit-codes.ts';
 import type { BackupContext } from '../context.ts';
 import type { GroupNodes } from './nodes.ts';
 import { describePoint, pointToJson } from './status.ts';
@@ -30,22 +32,17 @@ export async function awaitLastCommits(
   const { clock, signal, output } = context;
   const startedAt = clock.monotonic();
   const last = await findUnshipped(context, group);
-  const until = typeof last === 'string' ? undefined : last;
-  const limitMs = until === undefined ? Math.min(waitMs, usualMs) : waitMs;
+  if (typeof last === 'string') return { ...group, missing: { until: undefined, reason: last } };
   let { backup } = group;
   let progress = { index: backup?.restorable?.index ?? 0, at: startedAt };
   for (let hasTold = false; ;) {
     signal.throwIfAborted();
     backup = (await readNewest(context, group)) ?? backup;
     const index = backup?.restorable?.index ?? 0;
-    // Without a last commit, a busy cluster would extend the wait without end.
-    if (until !== undefined && index > progress.index) progress = { index, at: clock.monotonic() };
-    const isShipped = until !== undefined && index >= until.index;
-    if (last === undefined || isShipped) return { ...group, backup };
-    if (clock.monotonic() - progress.at >= limitMs) {
-      const reason = typeof last === 'string' ? last : explain(backup);
-      return { ...group, backup, missing: { until, reason } };
-    }
+    if (index > progress.index) progress = { index, at: clock.monotonic() };
+    if (last === undefined || index >= last.index) return { ...group, backup };
+    if (clock.monotonic() - progress.at >= waitMs)
+      return { ...group, backup, missing: { until: last, reason: explain(backup) } };
     if (!hasTold && clock.monotonic() - startedAt >= usualMs) {
       hasTold = true;
       output.note(`waiting for the last commits${ofGroup(group)}; Ctrl-C leaves the backup on`);
@@ -93,26 +90,40 @@ function ofGroup({ name }: GroupNodes): string {
   return name === '' ? '' : ` of group ${name}`;
 }
 
-/** Warns of the commits that the target lacks, and returns them as fields of the JSON result. */
+/** Throws unless the target is known to have every group's last commits. */
+export function requireShipped(groups: readonly ShippedGroup[]): void {
+  const lacks = groups.flatMap(describeMissing);
+  if (lacks.length === 0) return;
+  throw new CommandError(
+    `the backup stays on, because ${lacks.join('; ')}. Try again, or pass --wait 0 to give these commits up`,
+    { exitCode: exitCodes.otherError, code: 'BACKUP_TARGET' },
+  );
+}
+
+/** Names the commits that `--wait 0` has given up, and returns them as fields of the JSON result. */
 export function reportMissing({ io }: BackupContext, groups: readonly ShippedGroup[]): object {
-  const missing = groups.flatMap((group) => {
-    if (group.missing === undefined) return [];
-    const { until, reason } = group.missing;
-    const { target = 'the backup', restorable: after } = group.backup ?? {};
-    const range = [
-      ...(after === undefined ? [] : [` after ${describePoint(after)}`]),
-      ...(until === undefined ? [] : [` up to ${describePoint(until)}`]),
-    ];
-    const verb = until === undefined ? 'may lack' : 'lacks';
-    io.writeError(
-      `warning: ${target} ${verb} the commits${ofGroup(group)}${range.join(',')}: ${reason}\n`,
-    );
-    return {
-      group: group.name || null,
-      after: pointToJson(after),
-      until: pointToJson(until),
-      reason,
-    };
-  });
+  for (const line of groups.flatMap(describeMissing)) io.writeError(`warning: ${line}\n`);
+  const missing = groups.flatMap(({ name, backup, missing: own }) =>
+    own === undefined
+      ? []
+      : {
+          group: name || null,
+          after: pointToJson(backup?.restorable),
+          until: pointToJson(own.until),
+          reason: own.reason,
+        },
+  );
   return { complete: missing.length === 0, missing };
+}
+
+function describeMissing(group: ShippedGroup): readonly string[] {
+  if (group.missing === undefined) return [];
+  const { until, reason } = group.missing;
+  const { target = 'the backup', restorable: after } = group.backup ?? {};
+  const range = [
+    ...(after === undefined ? [] : [` after ${describePoint(after)}`]),
+    ...(until === undefined ? [] : [` up to ${describePoint(until)}`]),
+  ];
+  const verb = until === undefined ? 'may lack' : 'lacks';
+  return [`${target} ${verb} the commits${ofGroup(group)}${range.join(',')}: ${reason}`];
 }

@@ -1,5 +1,5 @@
-/** The nodes of every group, as `backup start` and `backup stop` need them. */
-import type { BackupStatus } from '../../../api/index.ts';
+/** The nodes of every group, as `backup start`, `stop` and `verify` need them. */
+import type { BackupStatus, NodeStatus } from '../../../api/index.ts';
 import { pause } from '../../../base/clock.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
 import type { ClusterView } from '../../../tools/doctor/index.ts';
@@ -20,6 +20,8 @@ export type GroupNodes = {
   /** The names of those that do not respond. */
   readonly silent: readonly string[];
   readonly backup: BackupStatus | undefined;
+  /** The node that has applied the most. `backup` is from its status. */
+  readonly newest: Pick<NodeStatus, 'nodeId' | 'clusterId'> | undefined;
 };
 
 export async function findNodes(context: BackupContext): Promise<readonly GroupNodes[]> {
@@ -45,7 +47,7 @@ export async function findNodes(context: BackupContext): Promise<readonly GroupN
           b.appliedIndex - a.appliedIndex ||
           Number(b.role === 'leader') - Number(a.role === 'leader'),
       );
-    return { name: group, nodes, silent, backup: newest?.backup };
+    return { name: group, nodes, silent, backup: newest?.backup, newest };
   };
   const view = await findCluster({ ...context, client: { status } });
   const groups = view.members.some((member) => member.status?.group)

@@ -6,18 +6,14 @@ import { parseDuration } from '../../input/duration.ts';
 import { valuesOf } from '../../input/parsed.ts';
 import type { Parsed } from '../../input/parsed.ts';
 import type { CommandIo } from '../../common/command-io.ts';
-import { UsageError } from '../../common/errors.ts';
-import { readRecipients } from '../inputs.ts';
+import { readEncryption, type EncryptionOptions } from '../inputs.ts';
 
 const dayMs = 86_400_000;
 const defaults = { everyMs: dayMs, keepMs: 7 * dayMs };
 
-export type SettingOptions = {
+export type SettingOptions = EncryptionOptions & {
   readonly every?: string;
   readonly keep?: string;
-  readonly encryptTo?: readonly string[];
-  /** False with `--no-encrypt`. */
-  readonly encrypt: boolean;
 };
 
 type Setting = Omit<BackupSetting, 'target'>;
@@ -25,34 +21,41 @@ type Given = { readonly [Name in keyof Setting]: Setting[Name] | undefined };
 
 export async function readGiven(raw: SettingOptions, io: CommandIo): Promise<Given> {
   const { every, keep } = valuesOf({ every: parsePeriod(raw.every), keep: parsePeriod(raw.keep) });
-  if (!raw.encrypt && raw.encryptTo !== undefined)
-    throw new UsageError('--encrypt-to and --no-encrypt exclude each other');
-  const recipients = raw.encrypt ? raw.encryptTo && (await readRecipients(raw.encryptTo, io)) : [];
-  return { everyMs: every, keepMs: keep, recipients };
+  return { everyMs: every, keepMs: keep, recipients: await readEncryption(raw, io) };
 }
 
-/**
- * Fills in what is omitted, and names the options whose earlier value is unknown. `backup stop` forgets the setting,
- * so then the target is the only evidence of it.
- */
+/** What the cluster knows of earlier backups. */
+type Earlier = {
+  readonly running: BackupStatus | undefined;
+  /** The setting before a stop or a restore. */
+  readonly stopped: BackupSetting | undefined;
+  /** Undefined if the running backup uses the target already. */
+  readonly found: TargetReport | undefined;
+};
+
+/** Fills in what is omitted, and names the options that the backups in the target contradict. */
 export function completeSetting(
+  target: string,
   given: Given,
-  before: BackupStatus | undefined,
-  found: TargetReport | undefined,
+  { running, stopped, found }: Earlier,
 ): { readonly setting: Setting; readonly missing: readonly string[] } {
+  const before = running ?? stopped;
   const everyMs = given.everyMs ?? (before ?? defaults).everyMs;
   const keepMs = given.keepMs ?? (before ?? defaults).keepMs;
   const recipients = given.recipients ?? before?.recipients ?? [];
   const missing: string[] = [];
-  if (given.keepMs === undefined && found !== undefined && found.keptMs > keepMs) {
+  // After idle times, retention keeps backups beyond its period. That says nothing against a known setting.
+  const isKeepKnown =
+    given.keepMs !== undefined || (running === undefined && stopped?.target === target);
+  if (!isKeepKnown && found !== undefined && found.keptMs > keepMs) {
     missing.push(
       'backups in the target were kept for longer, and the older ones would be removed; pass --keep',
     );
   }
-  const wasEncrypted = before?.isEncrypted === true || found?.isEncrypted === true;
+  const wasEncrypted = running?.isEncrypted === true || found?.isEncrypted === true;
   if (given.recipients === undefined && recipients.length === 0 && wasEncrypted) {
     missing.push(
-      'backups were encrypted, to keys that the cluster does not report; pass --encrypt-to or --no-encrypt',
+      'earlier backups are encrypted, and these would not be; pass --encrypt-to or --no-encrypt',
     );
   }
   return { setting: { everyMs, keepMs, recipients }, missing };

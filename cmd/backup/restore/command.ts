@@ -6,11 +6,11 @@ import type { RawRestoreOptions } from './restore.ts';
 
 const examples = `
 Examples:
-  kvorum backup restore --at 14:03 --as before-the-mistake
+  kvorum backup restore --db shop --at 14:03 --as before-the-mistake
   kvorum backup restore s3://backups/kv --at 14:03 --replace shop
   kvorum backup restore monday.kvbackup --data /var/lib/kvorum
 
-With --as or --replace, --db names the database in the backup. A restore deletes nothing.
+--db names the database in the backup: --as needs it if there are several. A restore deletes nothing.
 If a large restore is interrupted, the same command continues it.`;
 
 export function restoreCommand(run: RunBackup): Command {
@@ -46,7 +46,7 @@ export function restoreCommand(run: RunBackup): Command {
     .addOption(identityOption())
     .option(
       '--force',
-      "load a database outside its region, or another cluster's before cluster version 3",
+      "load a database outside its region, or another cluster's before cluster version 3; with --data, restore without the key of later revocations",
     )
     .option('--skip-space-check', 'load a database that seems too large, but compresses well')
     .option('--fresh', 'begin anew, although an interrupted restore could continue')

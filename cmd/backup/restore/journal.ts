@@ -8,6 +8,7 @@ import {
 } from '../../../storage/backup/index.ts';
 import type { ArchivePosition } from '../../../storage/backup/index.ts';
 import type {
+  AccessReport,
   BegunLoad,
   ReplayJournal,
   RestoredState,
@@ -35,6 +36,8 @@ const disk = new NodeDisk();
 
 type Built = Omit<RestoredState, 'machine'> & {
   readonly completeUntil: number | undefined;
+  /** Only for a new cluster. */
+  readonly access: AccessReport | undefined;
   /** Identifies what the repository held. Empty for a single archive. */
   readonly listing: string;
 };
@@ -142,7 +145,8 @@ export class RestoreJournal {
     if (!this.#isStored) return;
     const { command, startedAt, storedAt, replay = '', position, built, load } = this.#content;
     const header = built && new TextDecoder().decode(encodeHeader(built.header));
-    const objects = [position, built && { ...built, header }, load].map((each) =>
+    const access = JSON.stringify(built?.access);
+    const objects = [position, built && { ...built, header, access }, load].map((each) =>
       each ? JSON.stringify(each) : '',
     );
     const values = [command, startedAt, storedAt, replay, ...objects];
@@ -199,6 +203,18 @@ function decodeBuilt(fields: Fields): Built {
     versionstamp: fields.text('versionstamp'),
     time: fields.count('time'),
     completeUntil,
+    access: fields.has('access') ? decodeAccess(fields.text('access')) : undefined,
     listing: fields.text('listing'),
+  };
+}
+
+function decodeAccess(json: string): AccessReport {
+  const fields = new Fields(Buffer.from(json), name);
+  return {
+    revokedTokens: fields.count('revokedTokens'),
+    removedSigningKeys: fields.count('removedSigningKeys'),
+    changedIssuers: fields.count('changedIssuers'),
+    knownUntil: fields.count('knownUntil'),
+    doubt: fields.has('doubt') ? fields.text('doubt') : undefined,
   };
 }

@@ -6,6 +6,7 @@ import {
 } from '../../../storage/backup/index.ts';
 import {
   hasOffsets,
+  type AccessReport,
   type Goal,
   type RestoredState,
 } from '../../../storage/backup/restore/index.ts';
@@ -16,6 +17,7 @@ import {
   NodeDisk,
   stampOfPoint,
 } from '../../../storage/index.ts';
+import { UsageError } from '../../common/errors.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { valueOf } from '../../input/parsed.ts';
@@ -23,6 +25,7 @@ import type { BackupContext } from '../context.ts';
 import { findSource } from '../find-source.ts';
 import { openSource, readIdentities } from '../inputs.ts';
 import { ByteProgress } from '../progress.ts';
+import { accessToJson, describeAccess, withdrawLaterAccess } from './access.ts';
 import { intoDatabase, type Outcome } from './database.ts';
 import { inDataDirectory, inTemporaryDirectory, isUnfinished } from './directories.ts';
 import { changeExpiries, readExpiryChange } from './expiries.ts';
@@ -30,7 +33,7 @@ import { parseGoal } from './goal.ts';
 import { abortLoad, findLiveGroups, planLoad } from './groups.ts';
 import { buildDatabaseState } from './history.ts';
 import { buildGroupState, requireOwner, type OwnerSearch } from './owner.ts';
-import { openOne } from './source.ts';
+import { openOne, type Choice } from './source.ts';
 import { buildState, reopenState } from './state.ts';
 import { findStatus, findTarget } from './target.ts';
 import type { DatabaseTarget, RawTarget } from './target.ts';
@@ -55,8 +58,7 @@ export type RawRestoreOptions = RawTarget & {
 /** Builds the state in the directory `path`, passes it to `use`, and closes it. */
 type WithState = <T>(path: string, use: (state: RestoredState) => Promise<T>) => Promise<T>;
 
-const oldKeys =
-  'the signing keys, issuers and tokens are those of the backup; remove again any that were removed after it, and set again any claim rules that were added';
+const namesShownMax = 5;
 const noAdminToken =
   'the backup of one database has no admin token, so the new cluster serves gRPC without a token. To require one, start it with --admin-token-file';
 
@@ -91,25 +93,27 @@ export async function restore(
   let completeUntil: number | undefined;
   let command: string | undefined;
   let journal: RestoreJournal | undefined;
+  let access: AccessReport | undefined;
+  const choiceNow = (): Choice => ({
+    goal,
+    cluster: raw.cluster,
+    group: raw.group,
+    history: raw.history,
+    database,
+    into,
+  });
+  const reading = {
+    store,
+    identities,
+    signal,
+    onRead: progress.add,
+    onSize: progress.expect,
+    onSeek: progress.jumpTo,
+  };
   const findState = async (path: string, listed?: Repository): Promise<RestoredState> => {
     const repository =
       listed && journal && goal.kind === 'end' ? withoutLaterFulls(listed, journal) : listed;
-    const choice = {
-      goal,
-      cluster: raw.cluster,
-      group: raw.group,
-      history: raw.history,
-      database,
-      into,
-    };
-    const reading = {
-      store,
-      identities,
-      signal,
-      onRead: progress.add,
-      onSize: progress.expect,
-      onSeek: progress.jumpTo,
-    };
+    const choice = choiceNow();
     const build: OwnerSearch['build'] = async (source, point) => {
       ({ completeUntil } = source);
       // No sooner, so that a mistyped option costs no work.
@@ -136,25 +140,34 @@ export async function restore(
     const listed = location.kind === 'repository' ? await readRepository(store) : undefined;
     const listing = listed === undefined ? '' : identifyListing(listed);
     const built = journal?.content.built;
-    if (journal !== undefined && built?.listing === listing) {
-      ({ completeUntil } = built);
+    const isFinal = built?.listing === listing && (one !== undefined || built.access !== undefined);
+    if (journal !== undefined && isFinal) {
+      ({ completeUntil, access } = built);
       journal.hasResumed = true;
       return { ...built, machine: await reopenState(path, clock) };
     }
-    const replayed = await findState(path, listed);
+    let replayed = await findState(path, listed);
+    // A copy of one database gets no tokens, signing keys or issuers.
+    if (one === undefined) {
+      const job = { repository: listed, choice: choiceNow(), reading, path, journal, force };
+      ({ state: replayed, access } = await withdrawLaterAccess(replayed, job, context));
+    }
     if (change !== 0) await journal?.update({ replay: undefined });
     const { machine, ...point } = await changeExpiries(replayed, { path, change }, context);
-    await journal?.update({ built: { ...point, completeUntil, listing } });
+    await journal?.update({ built: { ...point, completeUntil, access, listing } });
     return { machine, ...point };
   };
   const useState: WithState = async (path, use) => {
     const state = await openState(path);
     progress.clear();
-    // `--as shop` may be meant to read shop. Scripts that refresh a copy use the same words, so it is not refused.
-    const hasChoice = state.header.database === undefined && state.machine.catalog.hasHadDatabases;
-    if (one !== undefined && one.source === undefined && hasChoice)
-      warn('this reads the database "default"; --db chooses the database');
     try {
+      // `--as shop-copy` is rarely meant to read the default database, and the meant one may have been dropped.
+      const hasChoice =
+        state.header.database === undefined && state.machine.catalog.hasHadDatabases;
+      if (one !== undefined && one.source === undefined && hasChoice) {
+        await journal?.remove();
+        throw new UsageError(askForDatabase(state));
+      }
       return await use(state);
     } finally {
       await state.machine.close();
@@ -213,12 +226,17 @@ export async function restore(
         )
       : intoDirectory(context, withState, { ...target, isDryRun }));
     const json = journal?.hasResumed === true ? { ...outcome.json, resumed: true } : outcome.json;
-    await report(context, { ...outcome, json }, { goal, isDryRun, completeUntil });
+    await report(context, { ...outcome, json }, { goal, isDryRun, completeUntil, access });
     return exitCodes.done;
   } finally {
     progress.clear();
     store.close();
   }
+}
+
+function askForDatabase({ machine }: RestoredState): string {
+  const others = machine.catalog.databasesAfter('', namesShownMax).map(({ name }) => name);
+  return `the backup has several databases; choose the one to read with --db, such as ${[defaultDatabaseName, ...others].join(', ')}`;
 }
 
 /** Returns true if no group serves the database `name`. Throws what a plan can refuse before the backup is read. */
@@ -244,7 +262,6 @@ async function intoDirectory(
       signal.throwIfAborted();
       const only = state.header.database;
       if (only !== undefined) io.writeError(`warning: ${noAdminToken}\n`);
-      if (state.machine.catalog.countKeyRings() > 0) io.writeError(`warning: ${oldKeys}\n`);
       const group = detachedGroupOf(state.machine);
       if (group !== undefined)
         return {
@@ -258,7 +275,7 @@ async function intoDirectory(
         state,
         overdue,
         what: `${only ? `database "${only.name}"` : 'every database'} into ${directory}`,
-        next: 'Start a node on it, and let the others --join that node. Continuous backup is off in the new cluster.',
+        next: 'Start a node on it, and let the others --join that node. Continuous backup is off in the new cluster; "kvorum backup start TARGET" turns it on.',
         json: { directory },
       };
     });
@@ -283,13 +300,15 @@ function inStamps(state: RestoredState): RestoredState {
 }
 
 async function report(
-  { output }: BackupContext,
+  { output, io }: BackupContext,
   { state, overdue, what, queues, next, json }: Outcome,
   {
     goal,
     isDryRun,
     completeUntil,
+    access,
   }: {
+    readonly access: AccessReport | undefined;
     readonly goal: Goal;
     readonly completeUntil: number | undefined;
     readonly isDryRun: boolean;
@@ -307,6 +326,9 @@ async function report(
       `${longCountOf(overdue, 'entry')} will expire at once: the deadline has passed since; see --expiries`,
     );
   if (queues !== undefined) lines.push(queues);
+  const { line, warning } = access === undefined ? {} : describeAccess(access);
+  if (line !== undefined) lines.push(line);
+  if (warning !== undefined) io.writeError(`warning: ${warning}\n`);
   await output.printResult(lines.join('\n'), {
     ...(isDryRun ? { dryRun: true } : { ok: true }),
     ...json,
@@ -314,6 +336,7 @@ async function report(
     time,
     versionstamp,
     overdueEntries: overdue,
+    ...(access && { access: accessToJson(access) }),
     ...(completeUntil !== undefined && { completeUntil: formatTime(completeUntil) }),
   });
   if (!isDryRun) output.note(next);

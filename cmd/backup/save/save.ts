@@ -4,6 +4,7 @@ import { formatBytes, formatTime } from '../../../base/format.ts';
 import {
   decodeHeader,
   encrypt,
+  holdsEncrypted,
   nameOfArchive,
   putLabel,
   relayArchive,
@@ -16,7 +17,7 @@ import { exitCodes } from '../../exit-codes.ts';
 import { CommandError, UsageError } from '../../common/errors.ts';
 import type { BackupContext } from '../context.ts';
 import { archiveToJson, archiveToText } from '../describe.ts';
-import { openTarget, readRecipients } from '../inputs.ts';
+import { openTarget, readEncryption, type EncryptionOptions } from '../inputs.ts';
 import { listGroups, type LiveGroup } from '../live-groups.ts';
 import { ByteProgress } from '../progress.ts';
 import { saveGroups } from './groups.ts';
@@ -38,8 +39,7 @@ const finalCodes = new Set([
   'GROUP_CONFLICT',
 ]);
 
-export type SaveOptions = {
-  readonly encryptTo?: readonly string[];
+export type SaveOptions = EncryptionOptions & {
   readonly group?: string;
   readonly fresh?: boolean;
   readonly resume?: boolean;
@@ -61,7 +61,7 @@ type Nodes = { readonly endpoints: readonly string[]; readonly clusterId: string
 export async function saveBackup(
   context: BackupContext,
   text: string,
-  { encryptTo = [], group, fresh = false, resume = false }: SaveOptions,
+  { group, fresh = false, resume = false, ...encryption }: SaveOptions,
 ): Promise<number> {
   const { io, output, options } = context;
   if (text === '-' && options.format.endsWith('json'))
@@ -69,7 +69,8 @@ export async function saveBackup(
   if (group !== undefined && options.database !== undefined)
     throw new UsageError('--db and --group exclude each other');
   if (fresh && resume) throw new UsageError('--fresh and --resume exclude each other');
-  const recipients = await readRecipients(encryptTo, io);
+  const chosen = await readEncryption(encryption, io);
+  const recipients = chosen ?? [];
   const target = await openTarget(text, io, recipients.length > 0);
   const progress = new ByteProgress('saving', context);
   const job = {
@@ -80,11 +81,13 @@ export async function saveBackup(
     acceptsOlder: resume,
     canRestart: text !== '-',
   };
-  const saving =
-    group === undefined
-      ? saveAll(context, job)
-      : saveGroup(context, job, group).then((only) => [only]);
-  const saved = await saving.finally(() => {
+  const save = async (): Promise<readonly Saved[]> => {
+    if (chosen === undefined && text !== '-') await requireNoneEncrypted(target, context);
+    return group === undefined
+      ? await saveAll(context, job)
+      : [await saveGroup(context, job, group)];
+  };
+  const saved = await save().finally(() => {
     progress.clear();
     target.store.close();
   });
@@ -102,6 +105,13 @@ export async function saveBackup(
   if (text === '-') output.note(summary);
   else await output.printResult(summary, groups.length === 1 ? groups[0] : { groups });
   return exitCodes.done;
+}
+
+async function requireNoneEncrypted({ store }: Location, { signal }: BackupContext): Promise<void> {
+  if (!(await holdsEncrypted(store, signal))) return;
+  throw new UsageError(
+    `${store.locate('')} holds encrypted backups, and this one would not be; pass --encrypt-to or --no-encrypt`,
+  );
 }
 
 async function saveAll(context: BackupContext, job: Job): Promise<readonly Saved[]> {

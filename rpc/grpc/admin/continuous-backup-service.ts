@@ -31,9 +31,11 @@ export class ContinuousBackupService {
 
   startBackup(request: wire.StartBackupRequest): Action<Promise<wire.IStartBackupResponse>> {
     const setting = decodeSetting(request);
+    const { noEncrypt } = request;
     return {
       describe: () => setting,
-      run: (deadline) => this.#backup.start(setting, deadline, this.#groups).then(() => ({})),
+      run: (deadline) =>
+        this.#backup.start(setting, deadline, this.#groups, { noEncrypt }).then(() => ({})),
     };
   }
 
@@ -44,10 +46,10 @@ export class ContinuousBackupService {
     return { last: await this.#backup.findUnshipped(deadline) };
   }
 
-  stopBackup(): Action<Promise<wire.IStopBackupResponse>> {
+  stopBackup({ atOnce }: wire.StopBackupRequest): Action<Promise<wire.IStopBackupResponse>> {
     return {
       describe: () => ({}),
-      run: (deadline) => this.#backup.stop(deadline, this.#groups).then(() => ({})),
+      run: (deadline) => this.#backup.stop(deadline, this.#groups, { atOnce }).then(() => ({})),
     };
   }
 }

@@ -25,6 +25,7 @@ import {
   nameOfArchive,
   nameOfGap,
   nameOfStart,
+  nameOfStop,
   nameOfWatermark,
   parseName,
   parseStart,
@@ -182,6 +183,12 @@ class StoreRepository implements BackupRepository {
     const own = nameOfWatermark(this.#place, { index, time: asWallMs(timeMs) });
     await this.#store.put(own, nothing(), signal);
     for (const name of old) if (name !== own) await this.#store.delete(name, signal);
+  }
+
+  async noteStop(signal: AbortSignal): Promise<void> {
+    // Without a watermark nothing looks stalled, and this may be an empty mount point.
+    for await (const _ of this.#store.list(folderOf(this.#place, 'watermark'), { signal }))
+      return await this.#store.put(nameOfStop(this.#place), nothing(), signal);
   }
 
   async remove(name: string, signal: AbortSignal, onProgress?: () => void): Promise<void> {

@@ -1,5 +1,6 @@
 /** What `backup start` should know of a target before the cluster uses it. */
 import type { BackupRepository, RepositoryPlace } from './port.ts';
+import { holdsEncrypted } from '../holds-encrypted.ts';
 import { findDirectoryRisks, findStoreRisks } from '../stores/risks.ts';
 import type { Store } from '../stores/store.ts';
 
@@ -17,5 +18,5 @@ export async function inspectTarget(
   // Retention leaves only one full backup that is older than its period.
   const [second, newest] = [fulls[1], fulls.at(-1)];
   const keptMs = second && newest ? Math.max(0, newest.last.timeMs - second.last.timeMs) : 0;
-  return { warnings, keptMs, isEncrypted: newest?.name.endsWith('.age') === true };
+  return { warnings, keptMs, isEncrypted: await holdsEncrypted(store, signal) };
 }

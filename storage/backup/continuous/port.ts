@@ -74,6 +74,8 @@ export interface BackupRepository {
   putGap(gap: ClosedGap, signal: AbortSignal): Promise<void>;
   /** Records that no data changed from this entry until this time, in place of the last record. Absent if simulated. */
   putWatermark?(point: BackupPoint, signal: AbortSignal): Promise<void>;
+  /** Records that no further watermark is due. The next watermark removes that record. Absent if simulated. */
+  noteStop?(signal: AbortSignal): Promise<void>;
   /** Writes nothing. Succeeds if the object is already gone. */
   remove(name: string, signal: AbortSignal, onProgress?: () => void): Promise<void>;
   /** Writes the probe `name` and returns the names of all probes. With `removes`, then removes its own. */

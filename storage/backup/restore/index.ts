@@ -18,6 +18,7 @@ export type { Folder, Span } from './folders.ts';
 export { findRecentEnd, planGoal } from './plan.ts';
 export type { Goal } from './plan.ts';
 export { findClockLead } from './clock-lead.ts';
+export { objectsAfter, readLater, type AccessReport } from './read-later.ts';
 export { rehearse } from './rehearse.ts';
 export type { ReplayHash } from './rehearse.ts';
 export { replay, replayOptions, replaySizes } from './replay.ts';

@@ -57,10 +57,6 @@ export function sourceOfPlan(
   { full, segments }: RestorePlan,
   options: SourceOptions,
 ): RestoreSource {
-  const misnamed = async (name: string, archive: Archive): Promise<BackupError> => {
-    await archive.close();
-    return damaged(options.store.locate(name), 'its content does not match its name');
-  };
   return {
     async openFull() {
       options.onObject?.(full);
@@ -69,25 +65,42 @@ export function sourceOfPlan(
       options.onSeek?.(0);
       const archive = await open(full.name, { ...options, onSize: undefined });
       if (archive.kind === 'full' && isNamed(archive, full.name)) return archive;
-      throw await misnamed(full.name, archive);
+      throw await misnamed(full.name, archive, options);
     },
     async *openSegments({ lastApplied }) {
       // An interrupted replay has applied the others.
       const rest = segments.filter(({ last }) => last.index >= lastApplied);
       options.onSeek?.(sizeOf([full, ...segments]) - sizeOf(rest));
-      for await (const { object, content } of readAhead(rest, options.store, options.signal)) {
-        const { name } = object;
-        options.onObject?.(object);
-        const archive = await open(name, options, content);
-        if (archive.kind !== 'log' || !isNamed(archive, name)) throw await misnamed(name, archive);
-        try {
-          yield { ...archive, name: options.store.locate(name) };
-        } finally {
-          await archive.close();
-        }
-      }
+      yield* openSegments(rest, options);
     },
   };
+}
+
+export async function* openSegments(
+  segments: RestorePlan['segments'],
+  options: SourceOptions,
+): AsyncGenerator<Segment> {
+  for await (const { object, content } of readAhead(segments, options.store, options.signal)) {
+    const { name } = object;
+    options.onObject?.(object);
+    const archive = await open(name, options, content);
+    if (archive.kind !== 'log' || !isNamed(archive, name))
+      throw await misnamed(name, archive, options);
+    try {
+      yield { ...archive, name: options.store.locate(name) };
+    } finally {
+      await archive.close();
+    }
+  }
+}
+
+async function misnamed(
+  name: string,
+  archive: Archive,
+  { store }: SourceOptions,
+): Promise<BackupError> {
+  await archive.close();
+  return damaged(store.locate(name), 'its content does not match its name');
 }
 
 function sizeOf(objects: readonly RepositoryObject[]): number {

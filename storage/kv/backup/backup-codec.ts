@@ -30,6 +30,11 @@ export function decodeBackupState(record: RecordText): BackupState {
   }
 }
 
+/** Returns the record that remains of a backup that is turned off. It decodes as a `BackupState`. */
+export function encodeStoppedBackup(setting: BackupSetting): RecordText {
+  return encodeBackupState({ setting, setAt: asLogIndex(0), progress: undefined });
+}
+
 /** Returns how far the cluster had shipped its log, if these records of its state say so. */
 export function shippedIndexIn(
   records: readonly (readonly [string, RecordText])[],

@@ -1,11 +1,12 @@
-/** Executes the commands of continuous backup, whose whole state is one record, and mirrors that record in memory. */
+/** Executes the commands of continuous backup, and mirrors the record of the running backup in memory. */
+import { featureVersions, type BackupSetting } from '../../../api/model/index.ts';
 import type { LogIndex } from '../../../base/brand.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BackupState, RecordBackupCommand, SetBackupCommand } from '../model/backup.ts';
-import { metaBackupKey } from '../model/keyspace.ts';
+import { metaBackupKey, metaStoppedBackupKey } from '../model/keyspace.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
-import { decodeBackupState, encodeBackupState } from './backup-codec.ts';
+import { decodeBackupState, encodeBackupState, encodeStoppedBackup } from './backup-codec.ts';
 
 export class BackupRecord {
   readonly #find: FindRecord;
@@ -25,8 +26,18 @@ export class BackupRecord {
     return this.#loaded.state;
   }
 
-  set(command: SetBackupCommand, { index }: ApplyPosition): Effects {
-    const writes = this.#store(stateAfter(this.state, command, index));
+  /** The last setting, while continuous backup is off. Without it, the next start would drop the encryption. */
+  get stopped(): BackupSetting | undefined {
+    const record = this.state === undefined ? this.#find(metaStoppedBackupKey) : undefined;
+    return record === undefined ? undefined : decodeBackupState(record).setting;
+  }
+
+  set(command: SetBackupCommand, { index }: ApplyPosition, clusterVersion: number): Effects {
+    const before = this.state;
+    const writes = new Map(this.#store(stateAfter(before, command, index)));
+    const isSwitched = (before === undefined) !== (command.setting === undefined);
+    if (isSwitched && clusterVersion >= featureVersions.stoppedBackup)
+      writes.set(metaStoppedBackupKey, before && encodeStoppedBackup(before.setting));
     return { result: { kind: 'backupSet' }, writes };
   }
 

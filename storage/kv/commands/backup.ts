@@ -12,7 +12,7 @@ export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),
     decode: ({ setting }) => ({ kind: 'setBackup', setting: setting && decodeSetting(setting) }),
     touches: () => nothing,
-    apply: (command, at, { backup }) => backup.set(command, at),
+    apply: (command, at, { backup, version }) => backup.set(command, at, version.current),
   },
   recordBackup: {
     encode: (command) => command,

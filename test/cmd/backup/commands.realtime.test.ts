@@ -217,3 +217,20 @@ test('keygen hides its key from git, and nothing else', async () => {
     expect((await backup('keygen', join(directory, name))).error).toContain('added its name');
   expect(git('ls-files', '--others', '--exclude-standard')).toBe('.gitignore\na.key\n');
 });
+
+test.each([
+  ['repository/', 'repository/'],
+  ['repository/', 'repository/clear.kvbackup'],
+  ['secret.kvbackup.age', 'clear.kvbackup'],
+  ['secret.kvbackup', './'],
+])('beside the encrypted %s, a save to %s asks whether to encrypt', async (first, second) => {
+  const recipient = (await backup('keygen', join(directory, 'key'))).out.trim();
+  expect((await backup('save', join(directory, first), '--encrypt-to', recipient)).code).toBe(0);
+  const before = readdirSync(directory, { recursive: true });
+  expect(await backup('save', join(directory, second))).toMatchObject({
+    code: 2,
+    error: containing('--encrypt-to or --no-encrypt'),
+  });
+  expect(readdirSync(directory, { recursive: true })).toEqual(before);
+  expect((await backup('save', join(directory, second), '--no-encrypt')).code).toBe(0);
+});

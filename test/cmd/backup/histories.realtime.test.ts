@@ -168,7 +168,7 @@ test('a restore goes round a damaged segment, or names the last good point', asy
   expect(await restore()).toMatch(reaches(5));
 });
 
-test('verify accepts a recorded gap, and fails on a hole between full backups', async () => {
+test('verify tells a recorded gap from a hole between full backups', async () => {
   const one = await cluster(10_000);
   await one.full();
   const segments = [await one.ship(), await one.record()];
@@ -176,7 +176,7 @@ test('verify accepts a recorded gap, and fails on a hole between full backups', 
   await one.gap();
   await one.full();
   await one.ship();
-  expect(await backup('verify', root)).toMatch(/^exit 0.*gap: from/s);
+  expect(await backup('verify', root)).toMatch(/^exit 9.*1 problem.*gap: from/s);
   for (const path of segments) rmSync(path);
   expect(await backup('verify', root)).toMatch(/^exit 9.*lacks the entries 3 to/s);
 });
@@ -216,40 +216,18 @@ test("a cluster's folder is read like a repository", async () => {
 });
 
 test.each([
-  ['gap', 'gap: from'],
-  ['commit', 'no log: from'],
-] as const)('--fail-on-gap fails for a %s that was not shipped', async (step, line) => {
-  const live = await cluster(10_000);
-  await live.full();
-  await live.ship();
-  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 0/);
-  await live[step]();
-  await live.full();
-  await live.ship();
-  expect(await backup('verify', root)).toMatch(new RegExp(`^exit 0.*${line}`, 's'));
-  expect(await backup('verify', root, '--fail-on-gap')).toMatch(
-    new RegExp(`^exit 9\n.* has 1 problem:\n  ${line}`),
-  );
-});
-
-test('--fail-on-gap accepts a full backup that the log has not reached yet', async () => {
-  const live = await cluster(10_000);
-  await live.full();
-  await live.ship();
-  await live.record();
-  live.commit();
-  await live.full();
-  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 0/);
-  // The log went on, and so will never fill the hole.
-  await live.ship();
-  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 9/);
-});
-
-test('--fail-on-gap fails as soon as a restarted backup has a full backup', async () => {
-  const live = await cluster(10_000);
-  await live.full();
-  await live.ship();
-  live.commit();
-  await live.full();
-  expect(await backup('verify', root, '--fail-on-gap')).toMatch(/^exit 9.*no log: from/s);
-});
+  ['gap', /^exit 9\n.* has 1 problem:\n {2}gap: from/],
+  ['commit', /^exit 0.*no log: from/s],
+] as const)(
+  'verify fails for a gap, and not for a time without backup (%s)',
+  async (step, result) => {
+    const live = await cluster(10_000);
+    await live.full();
+    await live.ship();
+    await live[step]();
+    await live.full();
+    await live.ship();
+    for (const flags of [[], ['--fail-on-gap']])
+      expect(await backup('verify', root, ...flags)).toMatch(result);
+  },
+);

@@ -59,6 +59,10 @@ export class BackupNode {
   peerFirstIndex: number | undefined = Infinity;
   logBytes = 0;
   isSalvaged = false;
+  takesSettings = false;
+  hasEncrypted = false;
+  /** The target has the note of a stop. */
+  isStopNoted = false;
   disk: DiskStatus = { freeBytes: undefined, isLow: false };
   backup: ContinuousBackup;
   readonly #limits: Partial<BackupLimits>;
@@ -179,7 +183,11 @@ export class BackupNode {
       gateway: {
         ageMs: () => this.ageMs,
         readBarrier: async () => await Promise.resolve({ kind: 'lease', confirm: () => true }),
-        write: async () => await Promise.reject(new Error('the setting was proposed')),
+        write: async (command) => {
+          if (!this.takesSettings) throw new Error('the setting was proposed');
+          this.commit(command);
+          return await Promise.resolve({ kind: 'backupSet' });
+        },
       },
       isSalvaged: this.isSalvaged,
       disk: () => this.disk,
@@ -251,7 +259,14 @@ export class BackupNode {
       putWatermark: async (point) => {
         await reach();
         this.watermark = point;
+        this.isStopNoted = false;
       },
+      noteStop: async () => {
+        await reach();
+        this.isStopNoted = true;
+      },
+      inspect: async () =>
+        await Promise.resolve({ warnings: [], keptMs: 0, isEncrypted: this.hasEncrypted }),
       remove: async (name) => {
         await reach();
         if (this.fault === 'remove' || this.locked.has(name)) throw new Error('access denied');

@@ -289,7 +289,7 @@ describe('a new leader', () => {
   });
 });
 
-test('retention keeps what restores the whole period, and always the newest full backup', async () => {
+test('retention keeps what restores the whole period, and as many full backups as that implies', async () => {
   const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
   for (let second = 0; second < 20; second += 1) {
     node.write();
@@ -302,13 +302,14 @@ test('retention keeps what restores the whole period, and always the newest full
   const [segment] = node.objects.filter(({ kind }) => kind === 'log');
   expect(segment?.first).toBeLessThanOrEqual((oldest?.first ?? 0) + 1);
   await node.clock.advance(20_000);
-  expect(node.objects).toMatchObject([{ kind: 'full', last: node.backup.status?.restorable }]);
+  const fulls = node.objects.filter(({ kind }) => kind === 'full');
+  expect(fulls).toMatchObject([{}, { last: node.backup.status?.restorable }]);
 });
 
 test.each(['full', 'slowFull'] as const)(
   'retention goes on while a full backup is due (%s)',
   async (fault) => {
-    const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+    const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
     await node.writeFor(4);
     const fulls = node.names('full');
     expect(fulls).toHaveLength(2);
@@ -319,7 +320,7 @@ test.each(['full', 'slowFull'] as const)(
 );
 
 test('a delete that fails is reported, and does not hold up full backups', async () => {
-  const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
   node.fault = 'remove';
   await node.writeFor(31);
   expect(node.names('full').length).toBeGreaterThanOrEqual(10);
@@ -472,7 +473,7 @@ test.each(['up', 'hanging'] as const)(
 );
 
 test('retention keeps the last intact full backup until a damaged one is replaced', async () => {
-  const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+  const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
   await node.writeFor(4);
   const fulls = node.names('full');
   node.damaged.add(`full ${fulls[1]}`);

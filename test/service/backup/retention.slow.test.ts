@@ -88,7 +88,7 @@ describe('a full backup that has lost a piece', () => {
   });
 
   test('does not replace the one before it', async () => {
-    const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+    const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
     await node.writeFor(4);
     const fulls = node.names('full');
     node.incomplete.add(`full ${fulls[1]}`);
@@ -101,7 +101,7 @@ describe('a full backup that has lost a piece', () => {
 test.each(['full', 'log'])(
   'retention goes past a %s object that it cannot delete',
   async (kind) => {
-    const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+    const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
     await node.writeFor(2);
     const [name] = node.names(kind);
     node.locked.add(`${kind} ${name}`);
@@ -157,7 +157,7 @@ describe('a wrong clock', () => {
   });
 
   test('does not let a damaged backup replace the only one before it', async () => {
-    const node = await BackupNode.start({ everyMs: 3000, keepMs: 5000 });
+    const node = await BackupNode.start({ everyMs: 3000, keepMs: 2900 });
     node.clock.wallOffsetMs += 30 * dayMs;
     await node.writeFor(2);
     node.objects.shift();
@@ -183,12 +183,34 @@ describe('a wrong clock', () => {
     expect(node.objects).toEqual(expect.arrayContaining(before));
   });
 
+  test('that stays a year ahead leaves as many backups as the setting implies', async () => {
+    const node = await BackupNode.start(
+      { everyMs: dayMs, keepMs: 4 * dayMs },
+      { intervalMs: hourMs },
+    );
+    const live = async (days: number) => {
+      for (let day = 0; day < days; day += 1) {
+        node.write();
+        await node.clock.advance(25 * hourMs);
+      }
+    };
+    await live(4);
+    const before = node.names('full');
+    node.clock.wallOffsetMs += 365 * dayMs;
+    await live(1);
+    await node.clock.advance(3 * dayMs);
+    expect(node.names('full')).toHaveLength(5);
+    expect(node.names('full')).toEqual(expect.arrayContaining(before.slice(-3)));
+  });
+
   test('that stays ahead counts in the end', async () => {
     const node = await BackupNode.start(
-      { everyMs: 3000, keepMs: 30 * dayMs },
+      { everyMs: 31 * dayMs, keepMs: 30 * dayMs },
       { intervalMs: hourMs },
     );
     node.write();
+    await node.clock.advance(3 * hourMs);
+    node.set({ everyMs: 31 * dayMs, keepMs: 30 * dayMs, recipients: ['age1a'] });
     await node.clock.advance(3 * hourMs);
     node.clock.wallOffsetMs += 60 * dayMs;
     await node.clock.advance(23 * hourMs);

@@ -19,6 +19,8 @@ export const asideMs = 3_600_000;
 
 class TestGroup {
   isDown = false;
+  /** Why the group's backup lacks commits. */
+  unshipped: string | undefined;
   isDiskTight = false;
   region = 'default';
   /** It responds to calls, but cannot make any. */
@@ -97,6 +99,7 @@ class TestGroup {
           usageOf: (database) => ({ ...machine.usage.countsOf(database), size: this.size }),
           refresh: () => Promise.resolve(),
         },
+        backup: { awaitShipped: () => Promise.resolve(this.unshipped) },
         impairedVoters: () => 0,
         membership: () => ({
           voters: [name],

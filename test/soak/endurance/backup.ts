@@ -50,7 +50,10 @@ export async function verifyAndRestore(run: Run, restored: Cluster): Promise<voi
     const output = await restored.cli('backup', verb, targetOf(run), ...flags);
     run.log(`backup ${verb} passed in ${elapsedSince(startedAt)}:\n${output}`);
   };
-  await timed('verify').catch((error: unknown) => run.report([String(error)]));
+  await timed('verify').catch((error: unknown) => {
+    // The faults of a soak may leave gaps. `verify` names them only if every object is intact.
+    if (!String(error).includes('\n  gap: from')) run.report([String(error)]);
+  });
   await timed('restore', `--data=${restored.nodes[0]?.directory}`);
 }
 

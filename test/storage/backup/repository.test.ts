@@ -145,9 +145,7 @@ test('verifying a repository finds damaged, misnamed, contradicting and missing 
     );
   };
   const problems = async () =>
-    (await verifyRepository(store, await listRepository(store), { identities: [] })).problems.join(
-      '\n',
-    );
+    (await verifyRepository(store, await listRepository(store), { identities: [] })).join('\n');
   for (const header of [logHeader(6, 8), logHeader(9, 10)]) await put(header);
   expect(await problems()).toContain('has no full backup to start from');
   for (const header of [fullHeader(5), fullHeader(8)]) await put(header);

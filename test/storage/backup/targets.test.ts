@@ -76,7 +76,7 @@ test('a directory that takes no large backup is refused', async () => {
   );
 });
 
-test('the full backups in a target show the earlier retention and encryption', async () => {
+test('the full backups in a target show the earlier retention', async () => {
   const target = temporaryDirectory();
   const fulls = [1, 50, 80].map((at) => ({
     name: `${at}.age`,
@@ -88,7 +88,7 @@ test('the full backups in a target show the earlier retention and encryption', a
   expect(await inspectTarget({ list }, new DirectoryStore(target), place, signal)).toEqual({
     warnings: [],
     keptMs: 30,
-    isEncrypted: true,
+    isEncrypted: false,
   });
 });
 

@@ -57,6 +57,9 @@ export class BackupChecker implements StoreWatcher {
   /** Objects and progress entries so far. */
   writeCount = 0;
   segmentCount = 0;
+  /** The backup was stopped at a cluster version that keeps the setting. */
+  hasKeptSetting = false;
+  #clusterVersion = 1;
 
   constructor(options: BackupCheckerOptions, folder: BackupFolder, findings: Findings) {
     this.#options = options;
@@ -209,6 +212,10 @@ export class BackupChecker implements StoreWatcher {
   #onCommitted(entry: Entry): void {
     const hasCommand = entry.kind === 'internal' || entry.kind === 'normal';
     const command = hasCommand ? decodeCommand(entry.command) : undefined;
+    if (command?.kind === 'raiseClusterVersion' && command.term === entry.term)
+      this.#clusterVersion = Math.max(this.#clusterVersion, command.version);
+    if (command?.kind === 'setBackup')
+      this.hasKeptSetting = command.setting === undefined && this.#clusterVersion >= 7;
     if (command?.kind === 'setBackup' && command.setting?.everyMs !== this.#setting?.everyMs) {
       this.#setting = { everyMs: command.setting?.everyMs, setAt: entry.index };
     }

@@ -8,13 +8,14 @@ import { between, chance, isWorkloadEnabled, pick, streamOf } from '../seeded-ra
 import { usesQuotas } from '../usage/quota-user.ts';
 import type { BackupFolder } from '../world/backup-folder.ts';
 import type { Findings } from '../world/findings.ts';
-import { callOnce, ignoreCallError } from './single-call.ts';
+import { callOnce, ignoreCallError, type NodeCall } from './single-call.ts';
 
 const restMsMax = 2500;
 const outageMsMax = 2500;
 /** Short enough that objects expire in most runs. */
 const keepMs = 3000;
 const everyMsMax = 2000;
+const stopMsMax = 5000;
 /** A backup that writes nothing for this long is at rest. */
 const quietMs = 1200;
 
@@ -116,6 +117,39 @@ export class BackupOperator {
     if (!(await this.#awaitRest(checker, until)) || !this.#hasStoreFaults) return;
     await this.#lose(group, 'the newest backup');
     await this.#awaitRest(checker, until);
+  }
+
+  /** Ends a run: a stop right after a change must ship that change, and every node must keep the setting. */
+  async checkStop(until: Until): Promise<void> {
+    const [cluster, checker] = [this.#cluster, this.checker];
+    const host = cluster.healthyMembers[0];
+    if (checker?.isOn !== true || host === undefined || this.#findings.first !== undefined) return;
+    const setting = { ...backupSetting, everyMs: everyMsMax + 1 };
+    let checkShipped: ((unshipped: undefined) => void) | undefined;
+    const stop: NodeCall = async ({ backup }, deadline) => {
+      await backup.start(setting, deadline);
+      const check = checker.expectUnshipped();
+      await backup.stop(deadline);
+      checkShipped = check;
+      return new Uint8Array();
+    };
+    let hasEnded = false;
+    void callOnce(host, cluster, stop, stopMsMax)
+      .catch(ignoreCallError)
+      .finally(() => (hasEnded = true));
+    await until(() => hasEnded);
+    if (checkShipped === undefined) return;
+    checkShipped(undefined);
+    for (const { name, number } of cluster.healthyMembers) {
+      const state = cluster.processOn(number)?.stateMachine;
+      if (state === undefined || state.backup !== undefined) continue;
+      const expected = checker.hasKeptSetting ? setting.everyMs : undefined;
+      this.#findings.require(
+        state.stoppedBackup?.everyMs === expected,
+        'backup',
+        () => `${name} has the wrong setting of the stopped backup`,
+      );
+    }
   }
 
   async #askUnshipped(checker: BackupChecker): Promise<void> {

@@ -200,29 +200,53 @@ test('stop waits beyond --wait while the store takes commits', async () => {
   expect([JSON.parse(stdout).complete, Math.floor(stoppedAtMs / 1000)]).toEqual([true, 45]);
 });
 
-test.each([
-  ['', 20_000],
-  ['--wait 0', 0],
-])('stop %s names the commits that a dead store lacks', async (flags, waitMs) => {
-  const { code, stdout, stderr, stoppedAtMs } = await stop(`--output json ${flags}`, 1e6);
-  expect([code, Math.floor(stoppedAtMs / 1000)]).toEqual([0, waitMs / 1000]);
-  expect(stderr).toMatch(/p lacks the commits after .*5a0000, up to .*5f0000: access denied\n/);
+test('stop fails at a dead store, and leaves the backup on', async () => {
+  const { code, stderr, stoppedAtMs } = await stop('', 1e6);
+  expect([code, stoppedAtMs]).toEqual([1, undefined]);
+  expect(stderr).toMatch(
+    /stays on, .*p lacks the commits after .*5a0000, up to .*5f0000: access denied.*--wait 0/,
+  );
+});
+
+test('stop --wait 0 names the commits that it gives up', async () => {
+  const { code, stdout, stderr } = await stop('--output json --wait 0', 1e6);
+  expect([code, stderr]).toEqual([0, expect.stringContaining('p lacks the commits after')]);
   expect(JSON.parse(stdout)).toMatchObject({
     complete: false,
     missing: [{ after: { index: 90 }, until: { index: 95 } }],
   });
 });
 
-test('stop gives nodes that cannot tell a moment to ship, and warns', async () => {
+test('stop fails if no node can tell what is shipped', async () => {
   const client = cluster();
-  client.continuousBackup.findUnshipped.mockRejectedValue(new BackupTargetError('too old'));
-  expect((await stop('', 1000, client)).stderr).toMatch(/may lack .* after .*5f0000: too old/);
+  client.continuousBackup.findUnshipped.mockRejectedValue(new BackupTargetError('no leader'));
+  const { stderr, stoppedAtMs } = await stop('', 1000, client);
+  expect([stderr, stoppedAtMs]).toEqual([
+    expect.stringMatching(/may lack .*: no leader/),
+    undefined,
+  ]);
 });
+
+test.each([
+  ['/b', {}],
+  ['/other --every 1h', { target: '/other', everyMs: 3_600_000 }],
+  ['/b --no-encrypt', { recipients: [], noEncrypt: true }],
+])(
+  'after a stop or a restore, start %s keeps the rest of the last setting',
+  async (args, change) => {
+    const client = cluster();
+    const stopped = { target: '/b', everyMs: 5000, keepMs: 9e9, recipients: ['age1a'] };
+    const report = { warnings: [], keptMs: 0, isEncrypted: true };
+    client.continuousBackup.probe.mockResolvedValue({ nodeIds: names.map(idOf), report, stopped });
+    await run(`backup start ${args}`, client);
+    expect(client.continuousBackup.start.mock.calls).toEqual([[{ ...stopped, ...change }]]);
+  },
+);
 
 test.each([
   ['s3://b/p --every 1h', { everyMs: 3_600_000 }],
   ['s3://b/p --keep 1h', { keepMs: 3_600_000 }],
-  ['s3://b/p --no-encrypt', { recipients: [] }],
+  ['s3://b/p --no-encrypt', { recipients: [], noEncrypt: true }],
   ['/other', { target: '/other' }],
 ])('start %s keeps the rest of the newest setting', async (args, change) => {
   const client = cluster();

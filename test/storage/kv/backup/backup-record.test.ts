@@ -89,3 +89,27 @@ test.each([
   expect(record.record({ kind: 'recordBackup', ...late }, at(3)).writes.size).toBe(0);
   expect(record.state?.progress).toEqual(progress);
 });
+
+test.each([
+  [6, undefined],
+  [7, setting],
+])('a stop at cluster version %i keeps the setting %j until the next start', (version, kept) => {
+  const stored = new Map();
+  const set = (given, index) => {
+    const record = new BackupRecord((key) => stored.get(key));
+    const { writes } = record.set({ kind: 'setBackup', setting: given }, at(index), version);
+    for (const [key, value] of writes) stored.set(key, value);
+    return [record.stopped, [...stored.values()].filter(Boolean).length];
+  };
+  expect(set(setting, 1)).toEqual([undefined, 1]);
+  for (const index of [2, 3]) expect(set(undefined, index)).toEqual([kept, Number(version === 7)]);
+  expect(set({ ...setting, keepMs: 1 }, 4)).toEqual([undefined, 1]);
+});
+
+test('the record of a stopped backup stays readable', () => {
+  const golden = new Map([['mbackupstopped', 'ChEKAi9hEOgHGNAPIgVhZ2UxYRAA']]);
+  expect(new BackupRecord((key) => golden.get(key)).stopped).toEqual({
+    ...setting,
+    recipients: ['age1a'],
+  });
+});
