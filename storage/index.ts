@@ -138,6 +138,7 @@ export { floorAbove, jump, noJumps, readClock } from './kv/jumps.ts';
 export { stampOfPoint } from './kv/backup/point-stamp.ts';
 export { detachState, foundState, hasState, writeState } from './kv/seeded-state.ts';
 export { isNoSpace } from './disk/no-space.ts';
+export { LaterAccess, type AccessChanges } from './kv/later-access.ts';
 export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';

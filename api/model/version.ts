@@ -128,6 +128,8 @@ export const featureVersions = {
   refusedIndexBounds: 7,
   /** Bytes, not a count, bound a queue's dead letters, and the queue's summary counts those that are dropped. */
   sizedDeadLetters: 7,
+  /** Turning continuous backup off keeps its setting for the next start. */
+  stoppedBackup: 7,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

@@ -115,5 +115,5 @@ restore_cluster() {
   echo "  . $(quote "$here/env.sh")"
   [ "$groups" = g1 ] || echo "  kvorum group reconnect$addresses --endpoint $(quote "$(endpoints_of g1)")"
   ! has_word "$restored_groups" g1 || echo "  kvorum backup start TARGET  # continuous backup is off"
-  echo "Restart all clients, and revoke again any token that you revoked after the restored point."
+  echo "Restart all clients."
 }`;

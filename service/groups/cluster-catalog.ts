@@ -103,6 +103,23 @@ export class ClusterCatalog {
     return await this.#writeIn(group, command, deadline);
   }
 
+  /** Waits until the backups of the other groups have their last commits. Returns why some have not. */
+  async awaitShipped(deadline: MonotonicMs): Promise<readonly string[]> {
+    const { groups, own, isIsolated } = this.#context;
+    // An isolated group changes only its own setting.
+    const others = isIsolated ? [] : groups.filter(({ number }) => number !== own.number);
+    const reasons = others.map(async ({ number, name }) => {
+      try {
+        const { outcome } = await this.#links.call(number, { awaitShipped: true }, deadline);
+        return outcome === 'done' ? [] : [`group ${name}: ${outcome}`];
+      } catch (error) {
+        ignoreFailure(error);
+        return [`group ${name} is down, or runs an older release (${reasonOf(error)})`];
+      }
+    });
+    return (await Promise.all(reasons)).flat();
+  }
+
   /** Commits a step of a load in the group that will serve the database. The first group only lists the result (Z-19). */
   async load(
     command: LoadCommand,

@@ -186,6 +186,8 @@ async function serveMember(
     return { report: { ...report, directoryProblem: parts.follower.problem } };
   }
   if (request.kind === 'measure') return { measured: await reporter.measure(request.measure) };
+  if (request.kind === 'awaitShipped')
+    return { outcome: (await context.deps.backup.awaitShipped(call.deadline)) ?? 'done' };
   // The caller authorized an administrator by its own copy of the directory.
   if (
     request.kind !== 'settle' &&

@@ -80,6 +80,11 @@ export abstract class StateQueries {
     return this.state.executor.backup.state;
   }
 
+  /** The last setting of continuous backup, while that is off. */
+  get stoppedBackup(): BackupState['setting'] | undefined {
+    return this.state.executor.backup.stopped;
+  }
+
   get format(): StateFormat {
     return this.state.engine.format;
   }

@@ -80,13 +80,13 @@ test('stop ships the last commit, and a copy without queues has only entries', a
   });
 });
 
-test('stop names the commits that a lost store lacks, and verify can fail on the gap', async () => {
+test('with a lost store, the backup stops only if its last commits are given up', async () => {
   await startBackup();
   await kvorum(`backup verify ${repository}`);
-  await expect(kvorum('backup verify --fail-on-gap')).rejects.toMatchObject({ code: 9 });
   renameSync(repository, `${repository}-gone`);
   await kvorum('kv set unshipped 1');
-  const { stdout, stderr } = await kvorum('backup stop --wait 500ms');
+  await expect(kvorum('backup stop --wait 500ms')).rejects.toMatchObject({ code: 1 });
+  const { stdout, stderr } = await kvorum('backup stop --wait 0');
   expect(stdout).toContain('continuous backup is off');
   expect(stderr).toMatch(/warning: .*backups lacks the commits after .*, up to /);
 });

@@ -320,6 +320,7 @@ class Run implements NodeProbe {
     // A gray failure may still slow the disks.
     if (staged === undefined && !isGray) await recovery.stageContest();
     await recovery.stageRaces();
+    await recovery.stopBackups();
   }
 
   async #runFor(durationMs: number): Promise<void> {

@@ -18,11 +18,10 @@ export class ContinuousBackupClient {
   /** Makes the node at `endpoint` write its probe. */
   async probe(endpoint: string, { target, id, removes }: BackupProbe): Promise<ProbeResult> {
     const request = { target, probeId: id, remove: removes };
-    const { nodeIds, report } = await this.#call(adminMethods.ProbeBackupTarget, request, endpoint);
-    return report ? { nodeIds, report } : { nodeIds };
+    return await this.#call(adminMethods.ProbeBackupTarget, request, endpoint);
   }
 
-  async start(setting: BackupSetting): Promise<void> {
+  async start(setting: BackupSetting & { readonly noEncrypt?: boolean }): Promise<void> {
     await this.#call(adminMethods.StartBackup, setting);
   }
 
@@ -33,8 +32,8 @@ export class ContinuousBackupClient {
     return last && { ...last, index: asLogIndex(last.index) };
   }
 
-  async stop(): Promise<void> {
-    await this.#call(adminMethods.StopBackup, {});
+  async stop(options: { readonly atOnce: boolean }): Promise<void> {
+    await this.#call(adminMethods.StopBackup, options);
   }
 
   async #call<In, Out>(

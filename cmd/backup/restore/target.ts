@@ -76,8 +76,6 @@ export async function findTarget(
   if (how.to !== undefined || how.skipsSpaceCheck)
     throw new UsageError('--to and --skip-space-check need --as or --replace');
   if (!how.withQueues) throw new UsageError('--no-queues needs --as or --replace');
-  if (force === true)
-    throw new UsageError('--force needs --as or --replace: --data overwrites nothing');
   if (context.options.database !== undefined)
     throw new UsageError(
       '--db needs --as or --replace: --data restores every database of the backup',

@@ -51,7 +51,9 @@ test.each([
   await store([2, 3, 5], [[3, 6]], /full\/0+[35]-/);
   const { code, out, error } = await restore(repository, '--data', target, '--quiet', ...at);
   expect([code, out]).toEqual([0, containing(reached)]);
-  expect(error).toMatch(/^warning: \S+05-\S+ is damaged.*\nwarning: \S+03-\S+ is damaged.*\n$/);
+  expect(error).toMatch(
+    /^warning: \S+05-\S+ is damaged.*\nwarning: \S+03-\S+ is damaged.*\nwarning: tokens.*\n$/,
+  );
   expect(readdirSync(target)).toEqual(['state']);
 });
 
@@ -106,7 +108,7 @@ test.each([
   expect((await restore(repository, '--as', 'copy', '--force')).code).toBe(0);
 });
 
-test.each(['--force', '--no-queues'])('%s is refused with --data', async (flag) => {
+test.each(['--no-queues'])('%s is refused with --data', async (flag) => {
   expect((await restore(repository, '--data', target, flag)).error).toContain(`${flag} needs --as`);
 });
 
@@ -247,9 +249,11 @@ test.each([
     out: containing('"shop" as "shop", with 1 entry'),
     error: containing('no tokens or signing keys'),
   });
-  expect((await restore(repository, '--as', 'rescue')).error).toMatch(
-    /^warning: this reads the database "default"; --db chooses the database\n/,
-  );
+  expect(await restore(repository, '--as', 'rescue')).toMatchObject({
+    code: 2,
+    error: containing('choose the one to read with --db'),
+  });
+  expect((await restore(repository, '--as', 'rescue', '--db', 'default')).code).toBe(0);
   expect(await restore(repository, '--replace', 'shpo')).toMatchObject({
     code: 3,
     error: containing('no database "shpo"'),
