@@ -24,6 +24,7 @@ export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
     metric: 'queue_write',
     audit: 'deadLetters.purge',
   },
+  Release: { access: 'write', retry: 'idempotent', metric: 'queue_write', audit: 'queue.release' },
   SetSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
   DeleteSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
   ListSchedules: { access: 'read', retry: 'read', metric: 'queue_read' },

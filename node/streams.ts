@@ -170,6 +170,7 @@ function makeDispatcher(
       holds: (delivery) => stateMachine.isDeliveryCurrent(delivery),
       leaseOf: (delivery) => stateMachine.leaseOf(delivery),
       sizeOfRejection: (delivery) => stateMachine.sizeOfRejection(delivery),
+      holdOf: (slot) => stateMachine.holdOf(slot),
     },
     catalog: () => stateMachine.catalog,
     leaderTerm: () => node().leaderTerm,

@@ -8,7 +8,7 @@ const advice = 'name a source: a file, a directory or s3://BUCKET/PREFIX';
 /** Returns the target of the cluster's continuous backup. Throws `UsageError`. */
 export async function findSource(context: BackupContext): Promise<string> {
   // Imported lazily, because it loads the storage engine.
-  const { findStatus } = await import('./restore/target.ts');
+  const { findStatus } = await import('../common/find-status.ts');
   const { backup } = await findStatus(context).catch((error: unknown) => {
     throw new UsageError(
       `${advice}; no node told where the continuous backup is: ${reasonOf(error)}`,

@@ -10,8 +10,9 @@ import {
   chooseKeptName,
   requireDatabase,
 } from '../common/database-names.ts';
-import { warnOfDropped } from '../common/dropped-definitions.ts';
 import { UsageError } from '../common/errors.ts';
+import { noteHold } from '../common/held-jobs.ts';
+import { keepDefinitions, previewKept } from '../common/kept-definitions.ts';
 import { followMove, warnOfTarget } from '../group/moves.ts';
 
 export async function createDatabase(
@@ -89,9 +90,9 @@ export async function replaceDatabase(
   const hasTokens = (await client.catalog.tokens({ database: copy.name, limit: 1 })).length > 0;
   const isApart = group !== undefined && copy.group !== group;
   const preview = `${isApart ? `move ${copy.name} to group ${group}, ` : ''}move the data of ${name} to ${keptName}, move that of ${copy.name} to ${name}, and drop ${copy.name}${hasTokens ? ' with its tokens' : ''}`;
-  const dropped = await warnOfDropped(context, name, copy.name);
   if (raw.dryRun === true) {
-    await output.printResult(`would ${preview}`, { dryRun: true, preview, ...dropped });
+    const kept = await previewKept(context, name, copy.name);
+    await output.printResult(`would ${preview}`, { dryRun: true, preview, ...kept });
     return exitCodes.done;
   }
   if (hasTokens && raw.yes !== true)
@@ -104,6 +105,7 @@ export async function replaceDatabase(
     await client.groups.move(copy.id, group);
     await followMove(context, copy, group);
   }
+  const kept = await keepDefinitions(context, name, copy.name);
   const keptId = uuidFrom(randomBytes(16));
   onSending('catalog');
   await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
@@ -113,8 +115,9 @@ export async function replaceDatabase(
     id,
     keptName,
     keptId,
-    ...dropped,
+    ...kept,
   });
+  await noteHold(context, name);
   output.note(adviceAfterReplacement(name, keptName));
   return exitCodes.done;
 }

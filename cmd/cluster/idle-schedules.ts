@@ -1,8 +1,14 @@
-/** Finds, for `doctor`, the schedules whose messages nobody takes. No node's status has them, so it asks each database. */
+/** Examines the schedules and queues for `doctor`. No node's status has them, so it asks each database. */
 import { KvorumError } from '../../base/errors.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
-import { checkSchedules, type Diagnosis, type Finding } from '../../tools/doctor/index.ts';
+import {
+  checkHeldJobs,
+  checkSchedules,
+  type Diagnosis,
+  type Finding,
+} from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
+import { readHeldJobs } from '../common/held-jobs.ts';
 import { examineDeadLetters } from './dead-letters.ts';
 
 /** Each database takes a connection and a few reads. */
@@ -39,9 +45,12 @@ async function examineDatabase(
   { client, clock }: Context,
   database: string,
 ): Promise<readonly Finding[]> {
-  const { queues } = client.forDatabase(database);
-  const schedules = await queues.schedules();
+  const own = client.forDatabase(database);
+  const { queues } = own;
+  const held = await readHeldJobs(own);
+  const schedules = (await queues.schedules()).filter(({ isHeldBack }) => isHeldBack !== true);
   const topics = [...new Set(schedules.map(({ topic }) => topic))];
   const pages = await mapConcurrently(topics, atOnceMax, (topic) => queues.statsPage({ topic }));
-  return checkSchedules({ database, schedules, queues: pages.flat() }, clock.wall());
+  const idle = checkSchedules({ database, schedules, queues: pages.flat() }, clock.wall());
+  return [...checkHeldJobs(database, held), ...idle];
 }

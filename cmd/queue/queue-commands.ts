@@ -15,6 +15,7 @@ import {
   listenToQueue,
   peekAtQueue,
   purgeQueue,
+  releaseQueues,
   sendMessage,
   showLength,
   showQueues,
@@ -61,6 +62,14 @@ export function queueCommand(run: Run): Command {
       .option('--yes', 'skip the confirmation prompt')
       .action((raw: Parameters<typeof purgeQueue>[1], command: Command) =>
         run(command, (context) => purgeQueue(context, raw)),
+      ),
+  );
+  queue.addCommand(
+    new Command('release')
+      .description('let a restored copy run the messages and schedules that it holds back')
+      .option('--dry-run', 'show what would happen without doing it')
+      .action((raw: Parameters<typeof releaseQueues>[1], command: Command) =>
+        run(command, (context) => releaseQueues(context, raw)),
       ),
   );
   queue.addCommand(deadLetterCommand(run));

@@ -1,14 +1,16 @@
 /** Actions of the `queue` commands. Payloads are formatted like `kv` values. */
 import { countOf, formatTime } from '../../base/format.ts';
-import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
+import { isOrderingKey, orderingKeyRule, queueMethods } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { messageIdPattern } from '../../client/core/index.ts';
+import { describeHeldJobs } from '../../tools/doctor/index.ts';
 import type { Context } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
+import { hasHold, readHeldJobs } from '../common/held-jobs.ts';
 import { formatTable } from '../common/output.ts';
 import { escapeControls, valueToRaw, valueToText } from '../kv/value-display.ts';
 import { readMessage } from '../kv/value-syntax.ts';
@@ -217,25 +219,47 @@ export async function purgeQueue(
   return exitCodes.done;
 }
 
+export async function releaseQueues(
+  { client, output, onSending }: Context,
+  { dryRun = false }: { readonly dryRun?: boolean },
+): Promise<ExitCode> {
+  const jobs = await readHeldJobs(client);
+  const held = describeHeldJobs(jobs) || 'the copy';
+  const wasHeld = await hasHold(client);
+  if (wasHeld && !dryRun) {
+    onSending('queues');
+    await client.call(queueMethods.Release, {});
+  }
+  const done = `${dryRun ? 'would release' : 'released'} ${held}`;
+  await output.printResult(wasHeld ? done : 'no jobs are held back', {
+    ...(dryRun ? { dryRun } : { ok: true }),
+    ...jobs,
+  });
+  return exitCodes.done;
+}
+
 function describeQueue(topic: string): string {
   return topic === '' ? 'the unnamed queue' : `the queue ${topic}`;
 }
 
 export async function showQueues({ client, output, options }: Context): Promise<ExitCode> {
   const queues = await client.queues.stats();
-  const rows = queues.map(({ topic, messages, firstDueMs, deadLetters, hasConsumer, held }) => [
-    topic === '' ? '(no name)' : topic,
-    `${messages}`,
-    firstDueMs === undefined ? '–' : formatTime(firstDueMs),
-    `${deadLetters}`,
-    describeConsumer(hasConsumer),
-    held > 0 ? `${held}` : '–',
-  ]);
+  const rows = queues.map(
+    ({ topic, messages, firstDueMs, deadLetters, hasConsumer, held, isHeldBack }) => [
+      topic === '' ? '(no name)' : topic,
+      `${messages}`,
+      firstDueMs === undefined ? '–' : formatTime(firstDueMs),
+      `${deadLetters}`,
+      describeConsumer(hasConsumer),
+      held > 0 ? `${held}` : '–',
+      isHeldBack === true ? 'held back' : '–',
+    ],
+  );
   await output.printResult(
     formatSparseTable(
       {
-        header: ['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS', 'CONSUMER', 'HELD'],
-        optional: ['HELD'],
+        header: ['QUEUE', 'MESSAGES', 'FIRST DUE', 'DEAD LETTERS', 'CONSUMER', 'HELD', 'RESTORED'],
+        optional: ['HELD', 'RESTORED'],
       },
       rows,
       options,

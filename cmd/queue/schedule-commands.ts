@@ -75,12 +75,12 @@ function setCommand(run: Run): Command {
 
 async function listSchedules({ client, output, options }: Context): Promise<ExitCode> {
   const schedules = await client.queues.schedules();
-  const rows = schedules.map(({ name, cron, timeZone, topic, nextTickMs, payload }) => [
+  const rows = schedules.map(({ name, cron, timeZone, topic, nextTickMs, payload, isHeldBack }) => [
     name,
     cron,
     timeZone,
     topic === '' ? '(no name)' : topic,
-    formatTime(nextTickMs),
+    isHeldBack === true ? 'held back' : formatTime(nextTickMs),
     valueToText({ encoding: 'v8', bytes: payload }),
   ]);
   await output.printResult(
@@ -93,6 +93,7 @@ async function listSchedules({ client, output, options }: Context): Promise<Exit
       skipIfQueued,
       ...(message.orderingKey !== '' && { orderingKey: message.orderingKey }),
       nextTickMs,
+      ...(message.isHeldBack === true && { isHeldBack: true }),
       backoffSchedule: message.backoffSchedule?.intervalsMs ?? [],
       value: valueToJson({ encoding: 'v8', bytes: message.payload }),
     })),

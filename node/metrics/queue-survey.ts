@@ -7,7 +7,9 @@ import {
   decodeQueueKey,
   defaultDatabaseName,
   findSlotWithQueues,
+  isHeldBack,
   readHeldMessages,
+  readHold,
   readMessages,
   readSummaries,
   ViewEndedError,
@@ -147,15 +149,22 @@ export class QueueSurvey {
       { slot },
       { countMax: readMax, bytesMax: Infinity },
     );
+    const hold = await readHold(view, slot);
     const queues: Queue[] = [];
     for (const { topic, summary } of items) {
       const { messages, deadLetters, held: count = 0 } = summary;
       const one = { countMax: 1, bytesMax: 1 };
       const [first] = messages === 0 ? [] : (await readMessages(view, { slot, topic }, one)).items;
-      const dueAtMs = first === undefined ? Infinity : decodeQueueKey(first.key).deadlineMs;
+      // A copy's restored messages wait on purpose, so their age must raise no alert.
+      const isKept = first !== undefined && isHeldBack(first.key, hold);
+      const dueAtMs =
+        first === undefined || isKept ? Infinity : decodeQueueKey(first.key).deadlineMs;
       const [oldest] =
         count === 0 ? [] : (await readHeldMessages(view, { slot, topic }, one)).items;
-      const held = oldest && { count, sinceMs: decodeQueueKey(oldest.key).deadlineMs };
+      const held = oldest && {
+        count,
+        sinceMs: isKept ? Infinity : decodeQueueKey(oldest.key).deadlineMs,
+      };
       queues.push({ database: name, topic, messages, deadLetters, dueAtMs, held });
     }
     return queues;

@@ -2,8 +2,8 @@
 import { isCount } from '../../base/brand.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Activity, ConsumerIdentity } from '../../service/index.ts';
-import type { Delivery, QueuedMessage, StoredMessage } from '../../storage/index.ts';
-import { decodeQueueKey, isHeldKey, textOfBytes } from '../../storage/index.ts';
+import type { Delivery, Hold, QueuedMessage, StoredMessage } from '../../storage/index.ts';
+import { decodeQueueKey, isHeldBack, isHeldKey, textOfBytes } from '../../storage/index.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from './enqueue-codec.ts';
 import {
   InvalidRequestError,
@@ -149,12 +149,13 @@ export function statesOf(
   messages: readonly StoredMessage[],
   activity: Activity | undefined,
   nowMs: number,
+  hold: Hold | undefined,
 ): readonly wire.MessageState[] {
   const reported = new Map<number, MessageState>();
   for (const state of ['running', 'due', 'delayed'] as const)
     for (const position of activity?.[state] ?? []) reported.set(position, state);
   const stateOf = ({ key }: StoredMessage, position: number): MessageState => {
-    if (isHeldKey(key)) return 'held';
+    if (isHeldKey(key) || isHeldBack(key, hold)) return 'held';
     if (activity !== undefined) return reported.get(position) ?? 'unknown';
     return decodeQueueKey(key).deadlineMs > nowMs ? 'delayed' : 'unknown';
   };

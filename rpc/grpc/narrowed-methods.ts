@@ -101,6 +101,7 @@ export const narrowedRules: {
   PurgeDeadLetters: 'denied',
   SetSchedule: 'denied',
   DeleteSchedule: 'denied',
+  Release: 'denied',
   ListSchedules: 'denied',
 
   CreateIndex: 'denied',

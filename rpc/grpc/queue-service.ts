@@ -22,9 +22,11 @@ import {
   decodeQueuedMessage,
   decodeQueueKey,
   encodeDelivery,
+  isHeldBack,
   Miss,
   readAllMessages,
   readDeadLetters,
+  readHold,
   readMessages,
   readSummaries,
   textOfBytes,
@@ -63,6 +65,7 @@ import {
   toSettlement,
 } from '../codec/queue-codec.ts';
 import type { Settlement } from '../codec/queue-codec.ts';
+import { toRefusalError } from '../codec/refusals.ts';
 import { ListenSession } from './queue-listen.ts';
 import { poll, receive } from './queue-poll.ts';
 import { requireDeliveries, requireTopic, requireAtMost } from '../codec/enqueue-codec.ts';
@@ -191,6 +194,7 @@ export class QueueService {
       const from = last !== undefined && { from: `${last.key}\0` };
       return {
         slot,
+        hold: request.storedOnly ? undefined : await readHold(view, slot),
         ...(await readAllMessages(view, { slot, topic }, { ...page, ...from })),
       };
     });
@@ -211,7 +215,8 @@ export class QueueService {
     if (request.storedOnly) return { messages, more, view };
     const deliveries = messages.map(({ delivery }) => delivery);
     const activity = await this.#inspect(found.slot, { topics: [topic], deliveries }, deadline);
-    const states = statesOf(found.items, activity, Math.max(clock.wall(), gateway.state.now));
+    const nowMs = Math.max(clock.wall(), gateway.state.now);
+    const states = statesOf(found.items, activity, nowMs, found.hold);
     for (const [position, message] of messages.entries()) message.state = states[position];
     return { messages, more, view, hasConsumer: hasConsumerAt(0, activity) };
   }
@@ -263,6 +268,7 @@ export class QueueService {
       deadline,
       async (view, slot) => {
         const summaries = await readSummaries(view, { slot, after, only }, page);
+        const hold = await readHold(view, slot);
         const stats: (wire.IQueueStats & { topic: string })[] = [];
         for (const { topic, summary } of summaries.items) {
           const { messages, deadLetters, held, account } = summary;
@@ -277,19 +283,36 @@ export class QueueService {
             droppedDeadLetters: account?.dropped,
             lastDroppedMs: account?.droppedAt,
             ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
+            ...(first !== undefined && isHeldBack(first.key, hold) && { isHeldBack: true }),
           });
         }
-        return { more: summaries.hasMore, queues: stats, slot };
+        return { more: summaries.hasMore, queues: stats, slot, hold };
       },
       !request.eventual,
     );
-    const { queues, more } = found;
-    if (request.storedOnly || queues.length === 0) return { queues, more };
+    const { queues, more, hold } = found;
+    const response = { queues, more, ...(hold && { hasHold: true }) };
+    if (request.storedOnly || queues.length === 0) return response;
     const topics = queues.map(({ topic }) => topic);
     const activity = await this.#inspect(found.slot, { topics, deliveries: [] }, deadline);
     for (const [position, queue] of queues.entries())
       queue.hasConsumer = hasConsumerAt(position, activity);
-    return { queues, more };
+    return response;
+  }
+
+  release(): Action<Promise<wire.IReleaseResponse>> {
+    return {
+      describe: (database) => ({ database }),
+      run: async (deadline, access) => {
+        // Below cluster version 7 there is no hold, and the command must stay out of the log.
+        if ((await this.read(access, deadline, readHold)) === undefined) return { released: false };
+        const command = { kind: 'releaseQueues', database: access.database } as const;
+        const result = await this.#write(access, command, deadline);
+        if (result.kind === 'rejected') throw toRefusalError(result);
+        invariant(result.kind === 'catalog', 'releaseQueues returned another kind of result');
+        return { released: result.outcome === 'done' };
+      },
+    };
   }
 
   async #inspect(

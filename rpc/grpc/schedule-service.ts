@@ -11,9 +11,11 @@ import {
   findScheduleProblem,
   findZoneProblem,
   parseTiming,
+  readHold,
   readSchedules,
 } from '../../storage/index.ts';
 import type {
+  Hold,
   Schedule,
   ScheduleCommand,
   ScheduleResult,
@@ -81,8 +83,13 @@ export class ScheduleService {
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListSchedulesResponse> {
-    const stored = await this.#deps.queues.read(access, deadline, readSchedules, !eventual);
-    return { schedules: stored.map((schedule) => toWireSchedule(schedule)) };
+    const [stored, hold] = await this.#deps.queues.read(
+      access,
+      deadline,
+      async (view, slot) => [await readSchedules(view, slot), await readHold(view, slot)] as const,
+      !eventual,
+    );
+    return { schedules: stored.map((schedule) => toWireSchedule(schedule, hold)) };
   }
 
   async #find(
@@ -130,11 +137,12 @@ function toSchedule(given: wire.Schedule | undefined, now: number): Schedule {
   return schedule;
 }
 
-function toWireSchedule(schedule: StoredSchedule): wire.ISchedule {
+function toWireSchedule(schedule: StoredSchedule, hold: Hold | undefined): wire.ISchedule {
   const { backoffMs, fromMs, ...fields } = schedule;
   return {
     backoffSchedule: { intervalsMs: backoffMs },
     nextTickMs: nextTickOf(schedule, fromMs),
+    ...(hold?.schedules.includes(schedule.name) === true && { isHeldBack: true }),
     ...fields,
   };
 }

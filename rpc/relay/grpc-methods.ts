@@ -23,12 +23,13 @@ import type { Relay } from './relay.ts';
 
 type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock: Clock };
 
-const { Settle, DeleteSchedule } = queueMethods;
+const { Settle, DeleteSchedule, Release } = queueMethods;
 const { DropIndex } = indexMethods;
 const { RemoveIssuer, RemoveSigningKey } = signingKeyMethods;
 
 const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
   [DeleteSchedule.path, (bytes) => !DeleteSchedule.response.decode(bytes).existed],
+  [Release.path, (bytes) => !Release.response.decode(bytes).released],
   [DropIndex.path, (bytes) => !DropIndex.response.decode(bytes).existed],
   [RemoveIssuer.path, (bytes) => !RemoveIssuer.response.decode(bytes).existed],
   [RemoveSigningKey.path, (bytes) => !RemoveSigningKey.response.decode(bytes).existed],

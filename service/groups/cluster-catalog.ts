@@ -25,6 +25,7 @@ import {
 } from '../../storage/index.ts';
 import { awaitClusterVersion } from '../kv/version-gate.ts';
 import { isInRegion, type GroupContext } from './context.ts';
+import { requireKeptDefinitions } from './kept-definitions.ts';
 import type { GroupLinks } from './links.ts';
 import type { Survey } from './balancing/projection.ts';
 import type { Routing } from './routing.ts';
@@ -91,8 +92,10 @@ export class ClusterCatalog {
   async write(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
     const { directory, isIsolated, deps } = this.#context;
     this.#requireEnlisted();
-    if (directory.identity === undefined)
+    if (directory.identity === undefined) {
+      if (command.kind === 'replaceDatabase') await this.#checkReplacement(command, deadline);
       return await deps.gateway.write(command, { deadline, user: undefined });
+    }
     if (changesKeyRing(command)) return await this.#changeKeys(command, deadline);
     if (isIsolated && ['createToken', 'revokeToken', 'setBackup'].includes(command.kind))
       return await deps.gateway.write(command, { deadline, user: undefined });
@@ -241,6 +244,18 @@ export class ClusterCatalog {
     return (await Promise.all(asked)).flat();
   }
 
+  /** With groups, the owner of the copy makes this check. */
+  async #checkReplacement({ id, copyId }: Replacement, deadline: MonotonicMs): Promise<void> {
+    await this.#context.deps.gateway.readBarrier({ deadline });
+    const [database, copy] = [this.#numberOf(id), this.#numberOf(copyId)];
+    if (database !== undefined && copy !== undefined)
+      await requireKeptDefinitions(this.#context, { database, copy });
+  }
+
+  #numberOf(id: string): DatabaseNumber | undefined {
+    return id === '' ? 0 : this.#context.deps.machine.catalog.findById(id)?.number;
+  }
+
   /** The data is swapped in one entry of the owner's log. The steps around it change none, and can be repeated. */
   async #replace(
     { id, copyId, keptId, keptName }: Replacement,
@@ -248,9 +263,7 @@ export class ClusterCatalog {
   ): Promise<CommandResult> {
     const context = this.#context;
     const { machine, gateway } = context.deps;
-    const numberOf = (uuid: string): number | undefined =>
-      uuid === '' ? 0 : machine.catalog.findById(uuid)?.number;
-    const [database, copy] = [numberOf(id), numberOf(copyId)];
+    const [database, copy] = [this.#numberOf(id), this.#numberOf(copyId)];
     const done = { kind: 'catalog', outcome: 'done', id: keptId } as const;
     if (database === undefined) return { ...done, outcome: 'notFound', id };
     if (copy === undefined && machine.catalog.findById(keptId)?.name === keptName) return done;
@@ -263,8 +276,12 @@ export class ClusterCatalog {
       `the database and its copy must be at rest in one group: wait for their moves, and move "${context.nameOfDatabase(copy)}" to ${context.nameOfGroup(present)}`,
     );
     if (copyTarget !== undefined) throw conflict;
-    const { inspection } = await this.#links.call(owner, { inspect: copy }, deadline);
-    if (inspection?.isOwner !== true && numberOf(keptId) === undefined)
+    const { inspection } = await this.#links.call(
+      owner,
+      { inspect: copy, replaces: database },
+      deadline,
+    );
+    if (inspection?.isOwner !== true && this.#numberOf(keptId) === undefined)
       throw new GroupConflictError(
         'no group owns the copy: an earlier replacement may have taken its data. Check the database, and drop the copy',
       );
@@ -273,7 +290,7 @@ export class ClusterCatalog {
     const created = await this.create({ id: keptId, name: keptName, group, region }, deadline);
     if (!isDone(created)) return created;
     await gateway.readBarrier({ deadline });
-    const kept = numberOf(keptId);
+    const kept = this.#numberOf(keptId);
     if (kept === undefined) throw new NoLeaderError('this group is behind the first');
     const { outcome } = await this.#links.call(owner, { swap: { database, copy, kept } }, deadline);
     if (outcome !== 'done') throw conflict;

@@ -19,6 +19,7 @@ import { relist } from './recovery/directory-merge.ts';
 import type { DirectoryWriter } from './directory/directory-writer.ts';
 import type { DirectoryFollower } from './directory/follower.ts';
 import type { GroupAdmin, LeaderCall } from './directory/group-admin.ts';
+import { requireKeptDefinitions } from './kept-definitions.ts';
 import { isRequestCode, type GroupLinks } from './links.ts';
 import type { LoadReporter } from './balancing/load-report.ts';
 import { inspect, receiveStep } from './moves/receiver.ts';
@@ -180,7 +181,11 @@ async function serveMember(
   if (request.kind === 'sync') return {};
   if (request.kind === 'step') return await receiveStep(context, call.term, request);
   if (request.kind === 'compare') return await compareCopy(context, request.compare);
-  if (request.kind === 'inspect') return { inspection: inspect(context, request.inspect) };
+  if (request.kind === 'inspect') {
+    if (request.replaces !== undefined)
+      await requireKeptDefinitions(context, { database: request.replaces, copy: request.inspect });
+    return { inspection: inspect(context, request.inspect) };
+  }
   if (request.kind === 'report') {
     const report = request.isBrief === true ? reporter.reportFitness() : reporter.report();
     return { report: { ...report, directoryProblem: parts.follower.problem } };

@@ -30,6 +30,8 @@ export class Assignment {
   #isTurnDue = false;
   /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();
+  /** Queues whose feeds have passed over a copy's restored messages. They stay open, or each poll would scan those again. */
+  readonly #heldBack = new Set<DispatchedQueue>();
   #opensAt = 0;
   /** An entry of the latest applied term, at or before its first message. */
   #termStart = { term: asTerm(0), index: Infinity };
@@ -61,13 +63,26 @@ export class Assignment {
     this.#due.clear();
     this.#thawing.clear();
     this.#paused.clear();
+    this.#heldBack.clear();
   }
 
   onTick(): void {
+    this.#reopenReleased();
     for (const [slot, until] of this.#thawing)
       if (until <= this.#deps.clock.monotonic()) this.#thawing.delete(slot);
     for (const queue of this.#paused) this.#serveSoon(queue);
     this.#paused.clear();
+  }
+
+  /** A hold ends with a release, a replacement, a move or a drop. */
+  #reopenReleased(): void {
+    for (const queue of this.#heldBack) {
+      if (this.#deps.state.holdOf(queue.slot) !== undefined) continue;
+      this.#heldBack.delete(queue);
+      queue.feed = queue.feed.reopen();
+      this.#serveSoon(queue);
+      this.#closeIfUnused(queue);
+    }
   }
 
   /** Runs inside apply, so it only records the changes and dispatches later. */
@@ -113,6 +128,8 @@ export class Assignment {
         now: () => Math.max(clock.wall(), state.now),
         openView: state.openView,
         isClaimed: (key) => this.#claims.byKey.has(key),
+        findHold: () => state.holdOf(slot),
+        onHeldBack: () => void this.#heldBack.add(queue),
         onReady: () => this.#serveSoon(queue),
         onFailure,
       },
@@ -154,7 +171,11 @@ export class Assignment {
     const { queue, identity } = consumer;
     if (identity !== undefined && queue.latestCalls.get(identity.id) === consumer)
       queue.latestCalls.delete(identity.id);
-    if (queue.consumers.size + queue.orphanCount > 0) return;
+    this.#closeIfUnused(queue);
+  }
+
+  #closeIfUnused(queue: DispatchedQueue): void {
+    if (queue.consumers.size + queue.orphanCount > 0 || this.#heldBack.has(queue)) return;
     queue.feed.close();
     this.#queues.delete(queue.name);
     this.#due.delete(queue.slot, queue, undefined);

@@ -1,7 +1,7 @@
 /** What the parts of the dispatcher share. */
 import type { LogIndex, Slot, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { CatalogReads, Delivery, ReadView } from '../../storage/index.ts';
+import type { CatalogReads, Delivery, Hold, ReadView } from '../../storage/index.ts';
 import type { ConsumerIdentity, DispatchHandlers } from '../ports/dispatch.ts';
 import type { QueueFeed } from './feed.ts';
 import type { SizeOfRejection } from './rejection-batch.ts';
@@ -87,6 +87,7 @@ export type DispatcherDeps = {
     /** See `leaseOfMessage`. Undefined for a stale delivery too. */
     readonly leaseOf: (delivery: Delivery) => number | undefined;
     readonly sizeOfRejection: SizeOfRejection;
+    readonly holdOf: (slot: Slot) => Hold | undefined;
   };
   readonly catalog: () => Pick<CatalogReads, 'directory' | 'slots'>;
   /** No consumer outlives this node, so a new leader has none to wait for. */

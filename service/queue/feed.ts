@@ -1,6 +1,6 @@
 /**
  * Finds the due, unclaimed messages of one queue, in deadline order. A cursor scans the queue once: everything before
- * it is claimed, ready or gone, and `onChanged` reports what is inserted there. The feed therefore reads only as fast
+ * it is claimed, ready, held back or gone, and `onChanged` reports what is inserted there. The feed therefore reads only as fast
  * as messages are dispatched, and uses bounded memory for any backlog.
  *
  * A released message keeps its due time, so it often appears before the cursor. Such messages alternate with the others:
@@ -9,6 +9,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import type {
   Delivery,
+  Hold,
   PageOf,
   QueueChange,
   QueueName,
@@ -18,6 +19,7 @@ import type {
 import {
   attemptsOfMessage,
   decodeQueueKey,
+  isHeldBack,
   leaseOfMessage,
   messagesRange,
   readMessages,
@@ -41,6 +43,9 @@ export type QueueFeedDeps = {
   readonly now: () => number;
   readonly openView: () => ReadView;
   readonly isClaimed: (key: string) => boolean;
+  readonly findHold: () => Hold | undefined;
+  /** Called when the feed passes over a message that is held back. Only a reopened feed finds that message. */
+  readonly onHeldBack: () => void;
   /** Called when `take` may have more to return. */
   readonly onReady: () => void;
   /** Called when the queue cannot be read. */
@@ -50,6 +55,8 @@ export type QueueFeedDeps = {
 export class QueueFeed {
   readonly #queue: QueueName;
   readonly #deps: QueueFeedDeps;
+  /** A hold comes only with a load or a move, so it is read once. */
+  readonly #hold: Hold | undefined;
   /** The messages found and not yet taken, in order. */
   readonly #ready = new Map<string, FoundMessage>();
   /** Ordered messages that appeared before the cursor, in that order. At most `readCountMax`. */
@@ -71,6 +78,7 @@ export class QueueFeed {
   constructor(queue: QueueName, deps: QueueFeedDeps) {
     this.#queue = queue;
     this.#deps = deps;
+    this.#hold = deps.findHold();
     this.#next = messagesRange(queue).start;
   }
 
@@ -131,7 +139,7 @@ export class QueueFeed {
   #applyChange({ key, attempts, leaseMs }: QueueChange): void {
     this.withhold(key);
     // A claimed message changes when its lease is written.
-    if (attempts === undefined || this.#deps.isClaimed(key)) return;
+    if (attempts === undefined || this.#deps.isClaimed(key) || this.#passesOver(key)) return;
     if (key < this.#next) {
       if (leaseMs !== undefined && this.#released.size < readCountMax)
         this.#released.set(key, { key, attempts, leaseMs });
@@ -146,6 +154,12 @@ export class QueueFeed {
       this.#next = `${key}\0`;
       this.#ready.set(key, { key, attempts, leaseMs });
     } else this.#isDrained = false;
+  }
+
+  #passesOver(key: string): boolean {
+    if (!isHeldBack(key, this.#hold)) return false;
+    this.#deps.onHeldBack();
+    return true;
   }
 
   /** Moves the cursor back to `key`. Ready messages after it will be found again, in order. */
@@ -192,7 +206,7 @@ export class QueueFeed {
         return;
       }
       this.#next = `${key}\0`;
-      if (isClaimed(key)) continue;
+      if (isClaimed(key) || this.#passesOver(key)) continue;
       const attempts = attemptsOfMessage(record);
       this.#ready.set(key, { key, attempts, leaseMs: leaseOfMessage(record) });
     }

@@ -1,6 +1,6 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
 import { featureVersions, isSmallBlob } from '../../api/model/index.ts';
-import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
+import type { DatabaseNumber, LogIndex, Slot, Term, WallMs } from '../../base/brand.ts';
 import type { Entry, HashMismatch, SnapshotMeta } from '../../raft/index.ts';
 import { laterOf, type AppliedState } from './applied-state.ts';
 import type { CatalogReads } from './catalog/catalog.ts';
@@ -19,6 +19,7 @@ import type { EncodedList, ListLimit } from './read/list-cache.ts';
 import { releaseSize } from './queue/ordering.ts';
 import { isHeldKey, type Delivery } from './queue/queue-keys.ts';
 import type { QueuedMessage } from './queue/queued-message.ts';
+import { findHold, type Hold } from './queue/hold-record.ts';
 import {
   attemptsOfMessage,
   decodeQueuedMessage,
@@ -335,6 +336,11 @@ export abstract class StateQueries {
     const record = this.state.find(key);
     if (record === undefined || attemptsOfMessage(record) !== attempts) return undefined;
     return leaseOfMessage(record);
+  }
+
+  /** Blocks for one lookup. */
+  holdOf(slot: Slot): Hold | undefined {
+    return findHold(slot, this.state.find);
   }
 
   /** Returns the most that a rejection writes, or undefined if the message does not exist. */

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { cronWith } from '../../client/deno-kv/cron.ts';
 import { openKv, type Kv } from '../../client/index.ts';
@@ -77,12 +76,10 @@ test(
   },
 );
 
-test('a job goes on after a replacement of its database has lost the schedule', async () => {
+test('a job goes on after its schedule was deleted', async () => {
   await using cluster = await TestCluster.start(1, { token: 'a-token-for-tests' });
   const { endpoint, httpUrl } = await cluster.waitForLeader();
-  const file = join(cluster.directory, 'empty.kvbackup');
   const kvorum = (...args: string[]) => runKvorum(args, { KVORUM_ENDPOINT: endpoint });
-  await kvorum('backup', 'save', file, '--db', 'default');
   const print = vi.spyOn(console, 'error').mockReturnValue();
   onTestFinished(() => print.mockRestore());
   const open = async () =>
@@ -92,7 +89,7 @@ test('a job goes on after a replacement of its database has lost the schedule', 
   const job = cron('job', {}, { signal: stop.signal }, handler);
   try {
     await waitFor('a run', () => handler.mock.calls.length > 0 || undefined);
-    await kvorum('backup', 'restore', file, '--replace', 'default');
+    await kvorum('queue', 'schedule', 'delete', 'cron/job');
     expect((await kvorum('queue', 'schedule', 'list')).stdout).not.toContain('cron/job');
     handler.mockClear();
     await clock.advance(60_000);

@@ -48,7 +48,7 @@ test('a deleted prefix comes back, and later writes stay', async () => {
     const { code, stdout } = await tryKvorum(`${restore} --dry-run`.split(' '), env);
     return code === 0 && stdout.includes('at or before') ? true : undefined;
   });
-  expect((await kvorum(restore)).stdout).toContain('holds 3 queued messages and 1 schedule');
+  expect((await kvorum(restore)).stdout).toContain('with 3 queued messages and 1 schedule');
   const pipe = `"$0" "$1" export - --db rescue --prefix orders/ | "$0" "$1" import - --db shop --if-exists skip`;
   const { stdout } = await promisify(execFile)('/bin/sh', ['-c', pipe, process.execPath, program], {
     env,

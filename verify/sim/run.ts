@@ -4,9 +4,11 @@
  */
 import { decodeMembership } from '../../raft/index.ts';
 import type { Entry, EntryId, Envelope, LogWrite } from '../../raft/index.ts';
+import { commitIndexOf, decodeQueueKey } from '../../storage/index.ts';
 import type { Applied, Delivery } from '../../storage/index.ts';
 import { hasBookings } from './bookings/booking-users.ts';
 import { hasSavers } from './saves/savers.ts';
+import { restoredStamp } from './copies/copy-user.ts';
 import { Cluster } from './cluster.ts';
 import type { Tally } from './node/node-process.ts';
 import type { NodeProbe } from './node/probe.ts';
@@ -64,6 +66,8 @@ export type RunOptions = RunChoice & {
   readonly importRecords?: boolean;
   /** Adds a cron job, with an ordered schedule, to a run of one group. No seed draws it. */
   readonly cronJob?: boolean;
+  /** Adds restored copies that hold their jobs back to a run of one group. No seed draws them. */
+  readonly copies?: boolean;
   /** Overrides whether the run has live lists. */
   readonly liveLists?: boolean;
   /** Overrides whether signing keys are added and removed. */
@@ -124,6 +128,7 @@ class Run implements NodeProbe {
         savers: options.savers ?? hasSavers(seed, bookings),
         importRecords: options.importRecords === true,
         cronJob: options.cronJob === true,
+        copies: options.copies === true,
         ordering,
         liveLists: options.liveLists ?? hasLiveLists(seed),
         signingKeys: options.signingKeys ?? hasSigningKeys(seed),
@@ -275,6 +280,12 @@ class Run implements NodeProbe {
   }
 
   onDelivered(host: Host, delivery: Delivery, lastApplied: number): void {
+    const { slot } = decodeQueueKey(delivery.key);
+    if (this.#oracle.holds.isCopy(slot)) {
+      if (commitIndexOf(delivery.key) === restoredStamp)
+        this.#oracle.holds.onRun('a restored message', slot, lastApplied);
+      return;
+    }
     const { hosts } = this.#cluster;
     const clocks = hosts.map(({ latestWallMs }) => latestWallMs);
     const latestMs = Math.max(this.#oracle.model.now, ...clocks);

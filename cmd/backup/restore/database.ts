@@ -18,17 +18,20 @@ import {
 import type { LoadSource, RestoredState } from '../../../storage/backup/restore/index.ts';
 import {
   countOverdue,
-  countQueued,
   defaultDatabaseName,
+  findQueuedJobs,
   measureDatabase,
   readForLoad,
   readSchedules,
 } from '../../../storage/index.ts';
 import { adviceAfterReplacement } from '../../common/database-names.ts';
-import { warnOfDropped, type Definitions } from '../../common/dropped-definitions.ts';
+import { noteHold } from '../../common/held-jobs.ts';
+import { IndexBuildError, keepDefinitions, previewKept } from '../../common/kept-definitions.ts';
+import type { Definitions, Kept } from '../../common/kept-definitions.ts';
 import type { BackupContext } from '../context.ts';
 import { ByteProgress } from '../progress.ts';
 import { abortLoad, moveCopy, planLoad, requireLoadable, type LoadPlan } from './groups.ts';
+import { chooseHold, describeJobs } from './jobs.ts';
 import type { DatabaseTarget } from './target.ts';
 import type { RestoreJournal } from './journal.ts';
 
@@ -65,7 +68,9 @@ export async function intoDatabase(
   const bytes = begun?.bytes ?? (await measureDatabase(machine, database));
   const plan = await planFor(context, built, { from, database, bytes }, job);
   const into = { plan, cluster: job.status, clock: context.clock };
-  const source = { ...chooseSource(built, database, into), withQueues };
+  const jobs = await findQueuedJobs(machine, database);
+  const hold = await chooseHold(context, jobs, { ...job, from }, plan);
+  const source = { ...chooseSource(built, database, into), withQueues, hold };
   const state = { ...built, versionstamp: versionstampOf(built, database) };
   if (plan.clusterVersion < machine.clusterVersion)
     await requireLoadable(
@@ -74,10 +79,10 @@ export async function intoDatabase(
       context.signal,
     );
   const served = plan.isLost ? undefined : replaces;
-  const dropped =
-    served &&
-    (await warnOfDropped(context, served.name, await definitionsOf(built, database, withQueues)));
-  const queued = await countQueued(machine, database);
+  let definitions =
+    served && isDryRun
+      ? await previewKept(context, served.name, await definitionsOf(built, database, withQueues))
+      : {};
   const quota = await findQuota(context, machine.usage.quotaOf(database), served, plan);
   const keepsOld =
     replaces !== undefined && (!plan.isLost || (await mayNeedOld(context, replaces, plan)));
@@ -88,34 +93,25 @@ export async function intoDatabase(
     : await load(context, { ...source, bytes }, job, plan);
   if (!isDryRun) {
     if (replaces === undefined) await moveCopy(copy, plan, plan.group, context);
-    else await replaceWith(copy, { ...replaces, keptId }, plan, context);
+    else definitions = await replaceWith(copy, { ...replaces, keptId }, plan, context);
     if (quota !== undefined) await setQuota(context, replaces ?? copy, quota);
     if (replaces !== undefined && !keepsOld)
       await dropIfEmpty(context, keptId).catch(ignoreFailure);
+    if (hold === undefined || replaces !== undefined)
+      await noteHold(context, replaces?.name ?? name);
   }
   const ids = replaces
     ? { name: replaces.name, id: replaces.id }
     : { name, ...(!isDryRun && copy) };
   const kept = keepsOld && { keptName: replaces.keptName, ...(!isDryRun && { keptId }) };
-  const held = withQueues ? queued : { messages: 0, schedules: 0, leftOut: queued };
+  const queued = describeJobs(jobs, hold, job);
   return {
     state,
     overdue,
     ...describe(job, plan, { from, entries, keepsOld, hasQuota: quota !== undefined }),
-    queues: describeQueued(queued, job),
-    json: { sourceDatabase: from, ...ids, ...kept, ...dropped, entries, quota, ...held },
+    queues: queued.line,
+    json: { sourceDatabase: from, ...ids, ...kept, ...definitions, entries, quota, ...queued.json },
   };
-}
-
-/** A copy's consumers would run the original's jobs again. */
-function describeQueued(
-  { messages, schedules }: Awaited<ReturnType<typeof countQueued>>,
-  { withQueues, isDryRun }: Job,
-): string | undefined {
-  if (messages + schedules === 0) return undefined;
-  const counts = `${longCountOf(messages, 'queued message')} and ${longCountOf(schedules, 'schedule')}`;
-  if (!withQueues) return `${isDryRun ? 'would leave' : 'left'} out ${counts}`;
-  return `the copy ${isDryRun ? 'would hold' : 'holds'} ${counts}; --no-queues leaves them out`;
 }
 
 function describe(
@@ -298,16 +294,23 @@ async function replaceWith(
   { name, ...ids }: Replaced & { readonly keptId: string },
   plan: LoadPlan,
   context: BackupContext,
-): Promise<void> {
+): Promise<Kept> {
   const { client, io } = context;
   try {
     const present = (await client.catalog.databases()).find(({ id }) => id === ids.id)?.group;
     await moveCopy(copy, plan, plan.isLost ? plan.group : (present ?? 'g1'), context);
+    const kept = plan.isLost ? {} : await keepDefinitions(context, name, copy.name);
     await client.catalog.replaceDatabase({ copyId: copy.id, ...ids });
+    return kept;
   } catch (error) {
-    io.writeError(
-      `warning: the backup was loaded as "${copy.name}". If that still exists, finish with: kvorum db replace ${name} --with ${copy.name}\n`,
-    );
+    // This copy has no hold, so its schedules would go on ticking.
+    const isDropped =
+      error instanceof IndexBuildError &&
+      (await client.catalog.dropDatabase(copy.id).then(() => true, ignoreFailure));
+    if (isDropped !== true)
+      io.writeError(
+        `warning: the backup was loaded as "${copy.name}". If that still exists, finish with: kvorum db replace ${name} --with ${copy.name}\n`,
+      );
     throw error;
   }
 }
@@ -320,7 +323,10 @@ async function definitionsOf(
   const slot = machine.catalog.slots.of(database);
   const view = machine.openView();
   try {
-    const schedules = withQueues ? await readSchedules(view, slot) : [];
+    const stored = withQueues ? await readSchedules(view, slot) : [];
+    const schedules = stored.map((each) =>
+      Object.assign({ backoffSchedule: { intervalsMs: each.backoffMs } }, each),
+    );
     return { indexes: machine.indexes.of(slot), schedules };
   } finally {
     view.close();

@@ -12,7 +12,8 @@ import type { BackupContext } from '../context.ts';
 import { listGroups, type LiveGroup } from '../live-groups.ts';
 import type { StoredLoad } from './journal.ts';
 import type { OwnerSearch } from './owner.ts';
-import { findStatus, type DatabaseTarget } from './target.ts';
+import { findStatus } from '../../common/find-status.ts';
+import type { DatabaseTarget } from './target.ts';
 
 export type LoadPlan = NonNullable<Awaited<ReturnType<ClusterClient['catalog']['planRestore']>>>;
 

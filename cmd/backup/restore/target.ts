@@ -2,7 +2,6 @@
 import { resolve } from 'node:path';
 import { featureVersions } from '../../../api/model/index.ts';
 import { UpgradeRequiredError } from '../../../api/index.ts';
-import type { NodeStatus } from '../../../api/index.ts';
 import { requireEmptyDirectory } from '../../../node/index.ts';
 import { NodeDisk } from '../../../storage/index.ts';
 import { valueOf } from '../../input/parsed.ts';
@@ -14,6 +13,7 @@ import {
   requireFreeName,
 } from '../../common/database-names.ts';
 import { UsageError } from '../../common/errors.ts';
+import { findStatus } from '../../common/find-status.ts';
 import { parseDatabase } from '../../common/global-options.ts';
 import { parseGroup } from '../../group/group-option.ts';
 import type { BackupContext } from '../context.ts';
@@ -109,13 +109,4 @@ async function planReplacement(
 async function requireVersion(context: BackupContext, needed: number): Promise<void> {
   const { clusterVersion = 1 } = await findStatus(context);
   if (clusterVersion < needed) throw new UpgradeRequiredError(needed, clusterVersion);
-}
-
-/** Any node will do: its commit index and cluster version are lower bounds of the cluster's. */
-export async function findStatus({ client, options }: BackupContext): Promise<NodeStatus> {
-  try {
-    return await Promise.any(options.endpoints.map(async (each) => await client.status(each)));
-  } catch (error) {
-    throw error instanceof AggregateError ? error.errors[0] : error;
-  }
 }

@@ -12,7 +12,7 @@ import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-comm
 import type { TokenKind } from '../../../api/model/index.ts';
 import { bytesOfText, textOfBytes } from '../model/keyspace.ts';
 import { withTimers } from '../queue/queue-timers.ts';
-import { pauseKeptSchedules } from '../schedule/schedules.ts';
+import { handOverJobs } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { hasFloor } from '../load/load-floor.ts';
 import { everything, nothing, onlyJumps, wholeDatabase } from '../touches/touches.ts';
@@ -83,7 +83,7 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
       const effects = apply(command, at, state);
       if (effects.writes.size === 0) return effects;
       const numberOf = (id: string): number => state.catalog.findById(id)?.number ?? 0;
-      const unreported = pauseKeptSchedules(numberOf(command.id), numberOf(command.keptId), state);
+      const unreported = handOverJobs(numberOf(command.id), numberOf(command.keptId), state);
       return { ...effects, unreported };
     },
   },

@@ -1,10 +1,13 @@
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { topicOf } from '../queue/queue-codec.ts';
+import { releaseQueues } from '../schedule/holds.ts';
 import { deleteSchedule, enqueueTicks, setSchedule } from '../schedule/schedules.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
-export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'enqueueTicks'> = {
+export const scheduleCommands: Definitions<
+  'setSchedule' | 'deleteSchedule' | 'releaseQueues' | 'enqueueTicks'
+> = {
   setSchedule: {
     since: 'schedules',
     storesMore: true,
@@ -22,6 +25,15 @@ export const scheduleCommands: Definitions<'setSchedule' | 'deleteSchedule' | 'e
     decode: (wire) => ({ kind: 'deleteSchedule', ...wire }),
     touches: () => nothing,
     apply: deleteSchedule,
+  },
+  releaseQueues: {
+    since: 'heldCopies',
+    storesMore: false,
+    cost: () => 'exempt',
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'releaseQueues', ...wire }),
+    touches: () => nothing,
+    apply: releaseQueues,
   },
   enqueueTicks: {
     encode: (command) => command,

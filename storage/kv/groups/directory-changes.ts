@@ -4,7 +4,7 @@ import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { kindOf } from '../records/kinds.ts';
-import { pauseKeptSchedules } from '../schedule/schedules.ts';
+import { handOverJobs } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { Directory } from '../directory/directory.ts';
 import { fromStoredRecords, isDirectoryKey } from '../directory/group-records.ts';
@@ -149,8 +149,8 @@ export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor
     ...catalog.directory.ownershipOf(copy),
     state: 'stale',
   });
-  const paused = pauseKeptSchedules(database, kept, state);
-  return ended('done', new Map([...claimed, ...writes, ...spent, ...paused]));
+  const jobs = handOverJobs(database, kept, state);
+  return ended('done', new Map([...claimed, ...writes, ...spent, ...jobs]));
 }
 
 /** The first group always does. */

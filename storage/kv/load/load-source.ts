@@ -20,8 +20,9 @@ import {
 import { pagesOf } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
-import { isHeldKey, isMessageKey } from '../queue/queue-keys.ts';
-import { isScheduleKey, withoutPause } from '../queue/schedule-record.ts';
+import { encodeHold, holdKey, type Hold } from '../queue/hold-record.ts';
+import { commitIndexOf, decodeQueueKey, isHeldKey, isMessageKey } from '../queue/queue-keys.ts';
+import { readSchedules, withoutPause } from '../queue/schedule-record.ts';
 import { inheritResults } from '../results/inherited.ts';
 import { resultSpaceOf } from '../results/old-replacements.ts';
 import { resultsPrefix } from '../results/result-record.ts';
@@ -52,6 +53,7 @@ type Source = DatabaseAddress & {
   readonly floor: number | undefined;
   readonly withResults: boolean;
   readonly withQueues: boolean;
+  readonly hold: Hold | undefined;
   readonly batchesBlobs: boolean;
 };
 
@@ -60,6 +62,8 @@ export type LoadOptions = {
   readonly withResults?: boolean;
   /** Default: true. */
   readonly withQueues?: boolean;
+  /** Takes the place of any hold that the database has. Needs `featureVersions.heldCopies`. */
+  readonly hold?: Hold | undefined;
   /** The target has `featureVersions.wholeBlobs`. Otherwise each chunk takes a step. */
   readonly batchesBlobs?: boolean;
 };
@@ -86,7 +90,7 @@ const laterSteps: ByKind<
 export async function* readForLoad(
   machine: KvStateMachine,
   database: DatabaseNumber,
-  { floor, withResults = false, withQueues = true, batchesBlobs = false }: LoadOptions = {},
+  { floor, withResults = false, withQueues = true, hold, batchesBlobs = false }: LoadOptions = {},
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
@@ -97,6 +101,7 @@ export async function* readForLoad(
       floor,
       withResults,
       withQueues,
+      hold,
       batchesBlobs,
       indexes: machine.indexes.of(address.slot),
       ...address,
@@ -136,19 +141,34 @@ export async function countOverdue(
   }
 }
 
+export type QueuedJobs = {
+  readonly messages: number;
+  /** Of the queues with messages. */
+  readonly topics: readonly string[];
+  /** Covers all the messages and schedules. */
+  readonly hold: Hold;
+};
+
 /** Counts the records themselves, because the summaries of queues lack the messages that release 0.1.0 stored. */
-export async function countQueued(
+export async function findQueuedJobs(
   machine: KvStateMachine,
   database: DatabaseNumber,
-): Promise<{ readonly messages: number; readonly schedules: number }> {
+): Promise<QueuedJobs> {
   const view = machine.openView();
-  const counts = { messages: 0, schedules: 0 };
+  const slot = machine.catalog.slots.of(database);
+  const topics = new Set<string>();
+  let [messages, stamp] = [0, 0];
   try {
-    for await (const page of queuePages(view, machine.catalog.slots.of(database))) {
-      counts.messages += page.filter(({ key }) => isMessageKey(key) || isHeldKey(key)).length;
-      counts.schedules += page.filter(({ key }) => isScheduleKey(key)).length;
+    for await (const page of queuePages(view, slot)) {
+      for (const { key } of page) {
+        if (!isMessageKey(key) && !isHeldKey(key)) continue;
+        messages += 1;
+        stamp = Math.max(stamp, commitIndexOf(key));
+        topics.add(decodeQueueKey(key).topic);
+      }
     }
-    return counts;
+    const schedules = (await readSchedules(view, slot)).map(({ name }) => name);
+    return { messages, topics: [...topics], hold: { stamp, schedules } };
   } finally {
     view.close();
   }
@@ -175,7 +195,7 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
   }
 }
 
-async function* readQueues({ view, slot, withQueues }: Source): AsyncGenerator<LoadPart> {
+async function* readQueues({ view, slot, withQueues, hold }: Source): AsyncGenerator<LoadPart> {
   if (!withQueues) return;
   for await (const page of queuePages(view, slot)) {
     const chunk = encodeRecords(
@@ -186,6 +206,9 @@ async function* readQueues({ view, slot, withQueues }: Source): AsyncGenerator<L
     );
     yield { action: { kind: 'records', chunk }, entries: 0 };
   }
+  if (hold === undefined) return;
+  const chunk = encodeRecords([[holdKey(firstSlot), encodeHold(hold)]]);
+  yield { action: { kind: 'records', chunk }, entries: 0 };
 }
 
 async function* readResults({

@@ -4,6 +4,7 @@ import { isMoved, type MovedKind } from '../groups/database-records.ts';
 import { decodeIndex, featuresToMaintain } from '../indexes/index-record.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import { isHoldKey } from '../queue/hold-record.ts';
 import {
   findTimerTarget,
   isHeldKey,
@@ -69,6 +70,7 @@ function featuresOfQueueRecord(key: KeyText, record: RecordText): Features {
     const { held, account } = decodeQueueSummary(record);
     return [held !== undefined && 'orderingKeys', account !== undefined && 'sizedDeadLetters'];
   }
+  if (isHoldKey(key)) return ['heldCopies'];
   if (withoutPause(key, record) !== record) return ['pausedSchedules'];
   if (isScheduleKey(key)) return featuresOfSchedule(decodeSchedule(key, record));
   if (findTimerTarget(key)?.kind !== 'deadLetter') return [];

@@ -2,7 +2,15 @@
 import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import type { Origin } from './origin.ts';
 
+/** The result is a `CatalogResult`, with `notFound` if the database has no hold. */
+export type ReleaseQueuesCommand = {
+  readonly kind: 'releaseQueues';
+  readonly database: DatabaseNumber;
+  readonly origin?: Origin;
+};
+
 export type QueueCommand =
+  | ReleaseQueuesCommand
   | {
       /** Settles each delivery independently. A stale delivery has no effect (N-4). */
       readonly kind: 'settleMessages';

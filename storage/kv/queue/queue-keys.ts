@@ -8,7 +8,8 @@
  *     4   reserved deduplication key: topic, 0, key
  *     5   held message: topic, 0, place
  *     6   link of an ordering key's list: topic, 0, length u8, ordering key, and the place unless it is the head's
- *     16  and 17: see schedule/schedule-record.ts
+ *     16  and 17: see schedule-record.ts
+ *     18  see hold-record.ts
  *
  * A message's key ends with its place: deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages
  * therefore sort by due time, then by commit. A held message has the time of its enqueue instead of a deadline.

@@ -7,6 +7,7 @@ import type { Executor } from '../executor.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import type { EnqueueTicksCommand, ScheduleCommand, Timing } from '../model/schedule.ts';
+import { encodeHold, findHold, holdKey } from '../queue/hold-record.ts';
 import { countEnqueued } from '../queue/queue-changes.ts';
 import { QueueCommit } from '../queue/queue-commit.ts';
 import { decodeTimerKey, timerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
@@ -22,6 +23,7 @@ import {
   schedulesMax,
   slotOfSchedule,
 } from '../queue/schedule-record.ts';
+import { releaseAfterSwap } from './holds.ts';
 
 export function setSchedule(
   command: Extract<ScheduleCommand, { kind: 'setSchedule' }>,
@@ -62,16 +64,23 @@ export function deleteSchedule(
   if (old === undefined) return { result, writes: noWrites };
   const { count, isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
   const left = count > 1 ? encodeScheduleCount(count - 1, isPaused) : undefined;
-  return { result, writes: replace(key, old, undefined).set(scheduleCountKey(slot), left) };
+  const writes = replace(key, old, undefined).set(scheduleCountKey(slot), left);
+  // A later schedule of this name is the copy's own.
+  const hold = findHold(slot, find);
+  if (hold?.schedules.includes(name) === true) {
+    const schedules = hold.schedules.filter((each) => each !== name);
+    writes.set(holdKey(slot), encodeHold({ ...hold, schedules }));
+  }
+  return { result, writes };
 }
 
-/** Call after a swap. Nobody consumes the ticks of the kept data, and an undo would deliver them all. */
-export function pauseKeptSchedules(
-  database: number,
-  kept: number,
-  { catalog, find, version }: Executor,
-): Writes {
-  const writes = new Map<KeyText, RecordText>();
+/**
+ * Call after a swap. Releases the jobs of the new data, and pauses the schedules of the kept data: nobody consumes
+ * their ticks, and an undo would deliver them all.
+ */
+export function handOverJobs(database: number, kept: number, state: Executor): Writes {
+  const { catalog, find, version } = state;
+  const writes = new Map(releaseAfterSwap(database, kept, state));
   if (version.current < featureVersions.pausedSchedules) return writes;
   for (const each of [database, kept]) {
     const key = scheduleCountKey(catalog.slots.of(each));
@@ -99,7 +108,12 @@ export function enqueueTicks(
   const database = catalog.slots.ownerOf(slot);
   // A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped.
   const { isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
-  if (isPaused || (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED'))
+  const isHeldBack = findHold(slot, find)?.schedules.includes(old.name) === true;
+  if (
+    isPaused ||
+    isHeldBack ||
+    (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
+  )
     return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
   const { index } = state.stamped(at, database);
   const versionstamp = versionstampAt(index);

@@ -1,6 +1,7 @@
 /** Checks the records of queues and schedules. A check may throw `CorruptionError`. */
 import { firstSlot, queuesPrefixBytes, slotAt, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import { decodeHold, isHoldKey } from '../queue/hold-record.ts';
 import {
   deadLetterKey,
   decodeQueueKey,
@@ -29,6 +30,7 @@ import {
   isScheduleKey,
   scheduleCountKey,
   scheduleKey,
+  schedulesMax,
 } from '../queue/schedule-record.ts';
 import { isKey, keyBytesMax, numberMax, valueBytesMax, wordMax } from './bounds.ts';
 
@@ -49,6 +51,7 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
   if (isLinkKey(key)) return Object.values(decodeLink(record)).every((place) => isNeighbor(place));
   const slot = slotAt(key, 1);
   if (key === scheduleCountKey(slot)) return /^\d{1,3}(?: paused)?$/.test(record);
+  if (isHoldKey(key)) return decodeHold(record).schedules.length <= schedulesMax;
   if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
   const queue = target?.queue ?? { slot, topic: key.slice(queuesPrefixBytes + 1) };

@@ -72,6 +72,7 @@ export class QueueNode {
         holds: (delivery) => machine.isDeliveryCurrent(delivery),
         leaseOf: (delivery) => machine.leaseOf(delivery),
         sizeOfRejection: (delivery) => machine.sizeOfRejection(delivery),
+        holdOf: (slot) => machine.holdOf(slot),
       },
       leaderTerm: () => {
         const { role, term } = raft.leadership();

@@ -37,6 +37,8 @@ export type SimMutant = {
   readonly bookings?: true;
   /** In every run, programs save keys without waiting. Otherwise in none. */
   readonly savers?: true;
+  /** Every run restores copies with queued jobs. */
+  readonly copies?: true;
   /** Every run has live lists. Otherwise none has. */
   readonly liveLists?: true;
   /** Brings about the scenario that shows the mutant, if few seeds reach it by chance. */
@@ -70,6 +72,7 @@ export function runOf(
     ordering,
     recoveries,
     savers,
+    copies,
     signingKeys,
     stage,
     transfers,
@@ -93,6 +96,7 @@ export function runOf(
     ...(signingKeys ? { signingKeys, upgradeAtMs: 0 } : { signingKeys: false }),
     ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
     ...(bookings ? { bookings, upgradeAtMs: 0 } : { bookings: false }),
+    copies: copies === true,
     ...(savers ? { savers, upgradeAtMs: 0 } : { savers: false }),
   };
 }

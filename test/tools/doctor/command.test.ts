@@ -97,6 +97,7 @@ test('a schedule whose message nobody takes is a note', async () => {
   const statsPage = ({ topic }) => Promise.resolve(queues.filter((each) => each.topic === topic));
   cluster.client.forDatabase = () => ({
     queues: { schedules: () => Promise.resolve(schedules), statsPage, stats: async () => queues },
+    call: () => Promise.resolve({}),
   });
   expect(await run(cluster, '--db', 'shop')).toMatchObject({
     code: 0,

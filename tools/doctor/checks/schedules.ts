@@ -16,7 +16,7 @@ type DatabaseSchedules = {
   }[];
 };
 
-/** A note, because a restored copy and a consumer that only runs now and then look the same. */
+/** A note, because a consumer that only runs now and then looks the same. */
 export function checkSchedules(
   { database, schedules, queues }: DatabaseSchedules,
   nowMs: number,

@@ -47,6 +47,7 @@ import {
 } from './result-text.ts';
 import { BookingModel } from '../bookings/booking-model.ts';
 import { SaveModel } from '../saves/save-model.ts';
+import { HoldModel } from '../copies/hold-model.ts';
 import { ImportRecordModel } from '../imports/import-record-model.ts';
 import { IndexHistory } from '../indexes/index-history.ts';
 import { ScheduleChecker } from '../schedules/schedule-checker.ts';
@@ -79,6 +80,7 @@ export class ClientOracle {
   readonly imports = new ImportRecordModel(this.catalog);
   readonly #tokens = new TokenModel();
   readonly queues: QueueChecker;
+  readonly holds: HoldModel;
   readonly schedules: ScheduleChecker;
   readonly indexes: IndexHistory;
   readonly bookings: BookingModel;
@@ -104,11 +106,17 @@ export class ClientOracle {
   constructor(findings: Findings, now: () => number, committedIndex: () => number = () => 0) {
     this.#findings = findings;
     this.queues = new QueueChecker(findings, () => this.#gate.version);
+    this.holds = new HoldModel(this.catalog, findings);
     this.schedules = new ScheduleChecker(findings);
     this.indexes = new IndexHistory(this.model, findings);
     this.bookings = new BookingModel(findings);
     this.saves = new SaveModel(findings);
-    this.usage = new UsageChecker({ model: this.model, catalog: this.catalog, findings });
+    this.usage = new UsageChecker({
+      model: this.model,
+      catalog: this.catalog,
+      holds: this.holds,
+      findings,
+    });
     this.#gate = new VersionGate(findings);
     this.#now = now;
     this.#committedIndex = committedIndex;
@@ -250,6 +258,7 @@ export class ClientOracle {
       const outcome = this.catalog.replace(command, entry.index, (swap) => {
         this.model.idempotency.onReplaced(swap, entry.index, this.#gate.version);
         this.usage.onReplaced(swap.target, entry.index);
+        this.holds.onReplaced(swap, entry.index);
       });
       this.#findings.require(
         result.startsWith(`catalog ${outcome} `),
@@ -269,6 +278,8 @@ export class ClientOracle {
       const deps = { catalog: this.catalog, model: this.model, findings: this.#findings };
       checkLoadStep(command, { at, where, result }, deps);
     }
+    this.holds.apply(command, entry.index);
+    const isOfCopy = this.holds.concerns(command);
     const executed =
       verdict.kind === 'executed' && command?.kind === 'atomic' ? command : undefined;
     if (executed !== undefined && logged?.kind === 'atomic' && !this.#isInOrder(logged)) {
@@ -293,7 +304,10 @@ export class ClientOracle {
     }
     const seen = { where, result: applied.result };
     if (executed === undefined) {
-      this.model.apply(entry.index, this.queues.onSettled(command, at, seen));
+      this.model.apply(
+        entry.index,
+        isOfCopy ? undefined : this.queues.onSettled(command, at, seen),
+      );
       return;
     }
     const failedChecks = this.model.failedChecks(executed);
@@ -302,7 +316,7 @@ export class ClientOracle {
     const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed, full);
     let outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
     if (outcome.kind === 'committed') {
-      const duplicates = this.queues.model.commit(executed, at);
+      const duplicates = isOfCopy ? [] : this.queues.model.commit(executed, at);
       if (this.#gate.version >= 4) outcome = { duplicates, ...outcome };
     }
     this.usage.onExecuted(executed, outcome);

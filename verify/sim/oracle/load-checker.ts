@@ -26,6 +26,7 @@ export function checkLoadStep(
   const chunk = decodeChunk(command.action.chunk);
   if (typeof chunk === 'string' || chunk.kind !== 'records') return;
   for (const [stored, record] of chunk.records) {
+    if (!stored.startsWith(userDataPrefix(firstSlot))) continue;
     const { value, expiresAt } = decodeRecord(record);
     const key = modelKey(into.database, stored.slice(userDataPrefix(firstSlot).length));
     deps.model.load(at.index, key, { value: modelValue(value), expiresAt, loadedAt: into.beganAt });

@@ -41,6 +41,11 @@ export class VersionGate {
       this.#findings.report('N-6', `entry ${index} frees keys before cluster version 6`);
     if (command.kind === 'loadDatabase' && command.action.kind === 'blobs' && this.version < 6)
       this.#findings.report('N-6', `entry ${index} loads many blobs before cluster version 6`);
+    if (this.version < 7 && hasHold(command))
+      this.#findings.report(
+        'N-6',
+        `entry ${index} has the hold of a copy before cluster version 7`,
+      );
     if (command.kind === 'setImportRecord' && this.version < 6)
       this.#findings.report('N-6', `entry ${index} has an import record before cluster version 6`);
     if (command.kind === 'setSchedule' && command.orderingKey !== undefined && this.version < 6)
@@ -87,4 +92,10 @@ export class VersionGate {
     if (early === undefined) return;
     this.#findings.report('N-6', `entry ${index} has ${early.kind} at cluster version 1`);
   }
+}
+
+function hasHold(command: Command): boolean {
+  if (command.kind !== 'loadDatabase') return command.kind === 'releaseQueues';
+  const { action } = command;
+  return action.kind === 'records' && Buffer.from(action.chunk).includes('q\0\0\0\0\x12');
 }

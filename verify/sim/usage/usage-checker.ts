@@ -4,6 +4,7 @@
  * must hold only entries without expiry.
  */
 import type { Applied, AtomicCommand, Command, KvStateMachine } from '../../../storage/index.ts';
+import type { HoldModel } from '../copies/hold-model.ts';
 import type { CatalogModel } from '../oracle/model/catalog-model.ts';
 import type { CommitOutcome } from '../oracle/model/commit-model.ts';
 import type { KvModel } from '../oracle/model/kv-model.ts';
@@ -20,6 +21,7 @@ type Limit = {
 type Deps = {
   readonly model: KvModel;
   readonly catalog: CatalogModel;
+  readonly holds: HoldModel;
   readonly findings: Findings;
 };
 
@@ -120,9 +122,11 @@ export class UsageChecker {
 
   /** Compares a node's counters with the model's, if it has applied the same entries. */
   check(where: string, machine: KvStateMachine): void {
-    const { model, catalog, findings } = this.#deps;
+    const { model, catalog, holds, findings } = this.#deps;
     if (machine.lastApplied !== model.lastIndex) return;
     for (const database of catalog.numbers.filter((each) => catalog.isLive(each))) {
+      // The model does not count messages and ticks.
+      if ([database, catalog.slotOf(database)].some((slot) => holds.isCopy(slot))) continue;
       const { reads, writes } = machine.usage.countsOf(database);
       const [read, written] = [this.#reads.get(database) ?? 0, this.#writes.get(database) ?? 0];
       findings.require(

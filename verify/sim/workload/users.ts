@@ -28,6 +28,7 @@ import type { OperationResult } from './operation.ts';
 import { QueueUsers } from './queue-users.ts';
 import { drawRangeUsers } from './range-users.ts';
 import type { RangeUsers } from './range-users.ts';
+import { CopyUser } from '../copies/copy-user.ts';
 import { Importer } from '../imports/importer.ts';
 import { JobRunner } from '../schedules/job-runner.ts';
 import { ScheduleUser } from '../schedules/schedule-user.ts';
@@ -85,6 +86,7 @@ export class Users {
       readonly savers: boolean;
       readonly importRecords: boolean;
       readonly cronJob: boolean;
+      readonly copies: boolean;
       readonly liveLists: boolean;
     },
     deps: UsersDeps,
@@ -115,6 +117,7 @@ export class Users {
       ...(plan.bookings ? [this.#bookingUsers()] : []),
       ...(plan.savers ? [new Savers(0, oracle.saves, this.#world)] : []),
       ...(plan.importRecords ? [new Importer(seed, deps)] : []),
+      ...(plan.copies ? [new CopyUser(seed, deps)] : []),
       ...(plan.cronJob ? [new JobRunner(seed, deps)] : []),
       ...[this.#chaser, this.#indexUsers].filter((user) => user !== undefined),
     ];

@@ -4,6 +4,7 @@ import { serialize } from 'node:v8';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { DirectoryStore } from '../../../../storage/backup/stores/directory-store.ts';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
+import { notApplied } from '../../../../client/core/errors.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
 import { backUp, clusterId } from '../../../storage/backup/restore/history.ts';
 import { flipped, streamOf, temporaryDirectory } from '../../../storage/backup/samples.ts';
@@ -151,37 +152,64 @@ test('--replace says how to finish if only its last step fails', async () => {
   );
 });
 
-test.each([[[]], [['--dry-run']]])(
-  'a replacement with %j names the definitions that it drops',
-  async (flags) => {
-    await store([4], []);
-    client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
-    client.databaseList = ['default', 'copy'].map((name) => ({ name, id: name, createdMs: 0 }));
-    const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
-    const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
-    client.definitions.set('default', {
-      indexes: [
-        index,
-        { ...index, name: 'by_email', unique: true },
-        { ...index, name: 'flat', depth: 1 },
-      ],
-      schedules,
-    });
-    client.definitions.set('copy', {
-      indexes: [index, { ...index, name: 'by_email' }, { ...index, name: 'flat' }],
-      schedules,
-    });
+test('a dry run of a replacement names the definitions that it would keep', async () => {
+  await store([4], []);
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
+  client.databaseList = ['default', 'copy'].map((name) => ({ name, id: name, createdMs: 0 }));
+  const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
+  const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
+  client.definitions.set('default', {
+    indexes: [
+      index,
+      { ...index, name: 'by_email', unique: true },
+      { ...index, name: 'flat', depth: 1 },
+      { ...index, name: 'failed', state: 'failed' },
+    ],
+    schedules,
+  });
+  client.definitions.set('copy', {
+    indexes: [index, { ...index, name: 'by_email' }, { ...index, name: 'flat' }],
+    schedules,
+  });
 
-    const restored = await restore(repository, '--replace', 'default', '--output=json', ...flags);
-    expect(restored.error).toMatch(/indexes .*"by_age", "by_email".*\n.*schedules .*"billing"/);
-    expect(JSON.parse(restored.out)).toMatchObject({
-      droppedIndexes: ['by_age', 'by_email', 'flat'],
-      droppedSchedules: ['billing'],
-    });
-    const { code, error } = await kvorum('db', 'replace', 'default', '--with', 'copy', ...flags);
-    expect([code, error.match(/"\w+"/g)]).toEqual([0, ['"by_email"', '"flat"']]);
+  const restored = await restore(repository, '--replace', 'default', '--output=json', '--dry-run');
+  expect(JSON.parse(restored.out)).toMatchObject({
+    keptIndexes: ['by_age', 'by_email', 'flat'],
+    keptSchedules: ['billing'],
+  });
+  const { code, error } = await kvorum('db', 'replace', 'default', '--with', 'copy', '--dry-run');
+  expect([code, error.match(/"\w+"/g)]).toEqual([0, ['"by_email"', '"flat"']]);
+});
+
+test.each([
+  [6, 1],
+  [7, 0],
+])(
+  'at cluster version %i, a replacement of an unreadable database exits with %i',
+  async (clusterVersion, code) => {
+    client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion }));
+    client.databaseList = ['default', 'copy'].map((name) => ({ name, id: name, createdMs: 0 }));
+    const readable = client.forDatabase('copy');
+    const call = vi
+      .fn<() => Promise<never>>()
+      .mockRejectedValue(notApplied('UPGRADE_REQUIRED', 'unreadable', ''));
+    client.forDatabase = (name) => (name === 'copy' ? readable : { ...readable, call });
+    expect((await kvorum('db', 'replace', 'default', '--with', 'copy')).code).toBe(code);
   },
 );
+
+test('below cluster version 7, no copy gets jobs that it cannot hold back', async () => {
+  const message = { payload: serialize(1), deadlineMs: 0, delayMs: 0, keysIfUndelivered: [] };
+  const enqueues = [{ ...message, backoffMs: [] }];
+  for (const [name, bytes] of await backUp([7], [], undefined, [{ ...atomic({}), enqueues }]))
+    await new DirectoryStore(repository).put(name, streamOf(bytes));
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 6 }));
+  const load = vi.spyOn(client, 'loadDatabase');
+  expect((await restore(repository, '--as', 'copy')).error).toMatch(/1 queued.*Finish the upgrade/);
+  expect(load).not.toHaveBeenCalled();
+  expect((await restore(repository, '--as', 'copy', '--no-queues')).out).toContain('left out 1');
+  expect((await restore(repository, '--replace', 'default')).out).toContain('with 1 queued');
+});
 
 test.each([
   [3, true],

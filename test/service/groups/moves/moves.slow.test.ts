@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { encodeDelivery, keyInSlot } from '../../../../storage/index.ts';
+import { encodeDelivery, encodeRecords, keyInSlot } from '../../../../storage/index.ts';
 import { aliasOf, chunkKey } from '../../../../storage/kv/blobs/blob-record.ts';
 import { wordAt } from '../../../../storage/kv/model/keyspace.ts';
 import { isMessageKey } from '../../../../storage/kv/queue/queue-keys.ts';
@@ -356,6 +356,42 @@ test('a database is replaced in its own group, and both halves can move on', asy
     2, 1,
   ]);
   expect(await g2.driven.storedKeys(spaces)).toEqual([]);
+});
+
+test("the owning group refuses a replacement that would drop the database's index", async () => {
+  const world = await GroupWorld.open();
+  const { g1, g2 } = world;
+  const [database, copy] = [await world.create('app', 'g2'), await world.create('copy', 'g2')];
+  const ids = { id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old') };
+  const replace = { kind: 'replaceDatabase', ...ids, keptName: 'old' };
+  g2.apply(creationOf('by_email', 'email', true, database));
+  await expect(g1.write(replace)).rejects.toThrow('lacks the index "by_email"');
+  expect(g1.machine.catalog.findByName('old')).toBeUndefined();
+  g2.apply(creationOf('by_email', 'email', true, copy));
+  await g2.driven.cleanUp();
+  for (const group of [g1, g2]) expect((await group.write(replace)).outcome).toBe('done');
+});
+
+test("a copy's hold moves with the copy, and ends with a swap in another group", async () => {
+  const world = await GroupWorld.open(2, 7);
+  const { g1, g2 } = world;
+  const database = await world.create('app', 'g2');
+  const chunk = encodeRecords([['q\0\0\0\0\x12', '42']]);
+  const actions = [
+    { kind: 'begin', name: 'copy' },
+    { kind: 'records', chunk },
+    { kind: 'publish' },
+  ];
+  for (const [step, action] of actions.entries())
+    await g1.write({ kind: 'loadDatabase', id: uuidOf('copy'), step, action });
+  const holdOf = (number) => g2.machine.holdOf(g2.machine.catalog.slots.of(number));
+  const copy = g1.machine.catalog.findByName('copy').number;
+  await world.move(copy, 'g2');
+  expect(holdOf(copy)).toEqual({ stamp: 42, schedules: [] });
+  const ids = { id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old') };
+  await g1.write({ kind: 'replaceDatabase', ...ids, keptName: 'old' });
+  expect(await g2.driven.storedKeys('q')).toEqual([]);
+  expect(holdOf(database)).toBeUndefined();
 });
 
 test.each([1, 2, 3])(

@@ -158,22 +158,20 @@ test('restores the moment before a deletion as a new database', async () => {
   await kv.delete(['precious']);
   await newestAfter(momentMs);
 
-  const restore = async (moment: string, name = 'rescue', withQueues = true) => {
+  const restore = async (moment: string, name = 'rescue') => {
     await press('Restore a moment');
     await fill('Moment', moment.replace(/:00$/, ''));
     await fill('Name of the new database', name);
-    await page.getByLabel('Copy queued messages').setChecked(withQueues);
     await expectAccessible(page);
     await press('Restore');
   };
   await restore('2001-02-03T04:05:06');
   await page.getByRole('alert').getByText('does not cover 2001-02-03T04:05:06').waitFor();
   const moment = new Date(momentMs).toISOString().slice(0, 19);
-  await restore(moment, 'preview', false);
-  await page.getByRole('link', { name: 'Open preview' }).waitFor();
-  expect(await page.getByText('The copy holds').count()).toBe(0);
   await restore(moment);
-  await page.getByText(/1 entry as of.*The copy holds 1 queued message and 0 schedules/).waitFor();
+  await page
+    .getByText(/1 entry as of.*The copy holds back 1 queued message and 0 schedules.*queue release/)
+    .waitFor();
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Open rescue' }).click();
   await page.getByRole('row', { name: /precious.*kept/ }).waitFor();

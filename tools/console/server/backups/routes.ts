@@ -21,13 +21,13 @@ const restoreBody = v.object({
   database: databaseName,
   name: databaseName,
   at: v.nullable(v.pipe(v.string(), v.regex(/^[\w:.+-]{1,40}$/, 'is no time or versionstamp'))),
-  withQueues: v.optional(v.boolean(), true),
 });
 const restored = v.object({
   entries: v.number(),
   time: v.string(),
   messages: v.number(),
   schedules: v.number(),
+  isHeldBack: v.optional(v.boolean(), false),
 });
 
 /** `closing` interrupts a restore, which then leaves no database. */
@@ -49,14 +49,13 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
       throw new ApiError(502, 'BACKUP_UNREADABLE', result.message);
     })
     .post('/restore', async (c) => {
-      const { clusterId, database, name, at, withQueues } = await readBody(c, restoreBody);
+      const { clusterId, database, name, at } = await readBody(c, restoreBody);
       const source = await requireSource(backend);
       if (restore?.state === 'running')
         throw new ApiError(409, 'CONFLICT', `the restore of ${restore.name} is still running`);
       const started = { name, startedMs: backend.clock.wall() };
       const options = [`--cluster=${clusterId}`, `--db=${database}`, `--as=${name}`];
       if (at !== null) options.push(`--at=${at}`);
-      if (!withQueues) options.push('--no-queues');
       restore = { ...started, state: 'running' };
       void backend
         .cluster()

@@ -64,8 +64,6 @@ export type RestoreRequest = {
   readonly name: string;
   /** A time in ISO 8601 or a versionstamp. Null: the newest point. */
   readonly at: string | null;
-  /** False leaves out the queued messages and the schedules. Default: true. */
-  readonly withQueues?: boolean;
 };
 
 export type Restore = { readonly name: string; readonly startedMs: number } & (
@@ -76,6 +74,7 @@ export type Restore = { readonly name: string; readonly startedMs: number } & (
       readonly time: string;
       readonly messages: number;
       readonly schedules: number;
+      readonly isHeldBack: boolean;
     }
   | { readonly state: 'failed' | 'unknown'; readonly message: string }
 );

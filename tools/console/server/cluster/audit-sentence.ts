@@ -62,6 +62,7 @@ const phrases: Readonly<Record<string, string>> = {
   'queue.cancel':
     'cancel cancelled the message[ $id][ of the topic $topic][ in the database $database]',
   'queue.purge': 'purge purged the messages[ of the topic $topic][ in the database $database]',
+  'queue.release': 'release released the restored jobs[ in the database $database]',
   'deadLetters.retry':
     'retry retried[ $count of] the dead letters[ of the topic $topic][ in the database $database]',
   'deadLetters.purge':

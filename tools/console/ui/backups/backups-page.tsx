@@ -131,8 +131,13 @@ function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
       <Notice tone="ok" title="Restored.">
         {plural(restore.entries, 'entry', 'entries')} as of{' '}
         {formatDateTime(Date.parse(restore.time))}.{' '}
-        {restore.messages + restore.schedules > 0 &&
-          `The copy holds ${plural(restore.messages, 'queued message')} and ${plural(restore.schedules, 'schedule')}. `}
+        {restore.isHeldBack && (
+          <>
+            The copy holds back {plural(restore.messages, 'queued message')} and{' '}
+            {plural(restore.schedules, 'schedule')}. To run these jobs:{' '}
+            <code>kvorum queue release --db {name}</code>.{' '}
+          </>
+        )}
         <Link href={withQuery('/data', { db: name })}>Open {name}</Link>
       </Notice>
     );

@@ -26,11 +26,10 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
     typed ?? full?.database ?? (names.includes('default') ? undefined : names[0]) ?? 'default';
   const [name, setName] = useState('');
   const [moment, setMoment] = useState('');
-  const [withQueues, setWithQueues] = useState(true);
   const restore = useMutation({
     mutationFn: async () => {
       const at = full?.versionstamp ?? (moment === '' ? null : new Date(moment).toISOString());
-      const body: RestoreRequest = { clusterId, database, name, at, withQueues };
+      const body: RestoreRequest = { clusterId, database, name, at };
       await api.post('/backups/restore', body);
     },
     onSuccess: onClose,
@@ -75,14 +74,6 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
         value={name}
         onChange={setName}
       />
-      <label className="row">
-        <input
-          type="checkbox"
-          checked={withQueues}
-          onChange={(event) => setWithQueues(event.target.checked)}
-        />
-        Copy queued messages and schedules, whose jobs can then run again
-      </label>
     </FormDialog>
   );
 }

@@ -1,0 +1,166 @@
+/** The jobs of a restored copy (N-11). The default database plays the original. */
+import { beforeEach, expect, test, vi } from 'vitest';
+import { messageStateOf } from '../../../api/message-states.ts';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import * as wire from '../../../protos/gen/queue.ts';
+import { defaultAccess } from '../../../service/index.ts';
+import {
+  encodeCommand,
+  findQueuedJobs,
+  readForLoad,
+  type Command,
+} from '../../../storage/index.ts';
+import { QueueNode } from '../../support/rpc/queue-node.ts';
+import { idOf } from '../../support/storage/every-record.ts';
+import { atomic } from '../../support/storage/kv-fixture.ts';
+
+const timing = { cron: '* * * * * *', timeZone: 'UTC', skipIfQueued: false };
+const schedule = { ...timing, payload: Buffer.from('tick'), topic: '', backoffMs: [] };
+
+let node: QueueNode;
+beforeEach(async () => {
+  node = await QueueNode.start();
+  await apply({ kind: 'raiseClusterVersion', version: 7 } as Command);
+});
+
+const callOf = (database: number) =>
+  [asMonotonicMs(node.kv.clock.monotonic() + 5000), { ...defaultAccess, database }] as const;
+
+async function apply(command: Command): Promise<void> {
+  const { raft, run, clock } = node.kv;
+  const { term } = raft.leadership();
+  const bytes = encodeCommand({ ...command, term } as Command);
+  await run(new Promise((resolve) => raft.proposeInternal(term, bytes, resolve)));
+  node.hub.onApplied();
+  await clock.run();
+}
+
+/** The copy gets the number `copy`. Without `isHeld`, the load has whatever hold the source has. */
+async function restore(copy: number, from = 0, isHeld = true): Promise<void> {
+  const { machine, run } = node.kv;
+  const { hold } = await run(findQueuedJobs(machine, from));
+  const parts = await run(Array.fromAsync(readForLoad(machine, from, isHeld ? { hold } : {})));
+  const actions = [
+    { kind: 'begin', name: `copy${copy}` } as const,
+    ...parts.map(({ action }) => action),
+    { kind: 'publish' } as const,
+  ];
+  for (const [step, action] of actions.entries())
+    await apply({ kind: 'loadDatabase', id: idOf(copy), step, action });
+}
+
+async function send(database: number, text: string, rest = {}): Promise<void> {
+  const message = { deadlineMs: 0, delayMs: 0, keysIfUndelivered: [], backoffMs: [] };
+  const enqueues = [{ ...message, payload: Buffer.from(text), ...rest }];
+  await apply({ ...atomic({ database }), enqueues });
+}
+
+async function receive(database: number): Promise<string[]> {
+  const request = { topic: '', limit: 100, leaseMs: 3_600_000, waitMs: 500 };
+  const response = node.service.receive(request, ...callOf(database));
+  await node.kv.clock.advance(600);
+  return ((await response).messages ?? []).map(({ payload = [] }) => String(Buffer.from(payload)));
+}
+
+/** Lets a second pass, and returns the payloads that copy 1 then delivers. */
+async function ticks(): Promise<string[]> {
+  const { machine, clock, run, raft } = node.kv;
+  await clock.advance(1000);
+  const found = await run(machine.sweeps.findQueueTimers(clock.wall(), raft.leadership().term));
+  for (const command of found?.commands ?? []) await apply(command);
+  return [...new Set(await receive(1))].toSorted();
+}
+
+const release = async (database: number) =>
+  await node.kv.run(node.service.release().run(...callOf(database)));
+const replace = async (database: number, copy: number) =>
+  await apply({
+    kind: 'replaceDatabase',
+    id: database === 0 ? '' : idOf(database),
+    copyId: idOf(copy),
+    keptId: idOf(9),
+    keptName: 'old',
+  });
+
+test('a copy delivers only its own messages, until it is released', async () => {
+  await node.enqueue(['due']);
+  await node.enqueue(['delayed'], { delayMs: 700 });
+  await restore(1);
+  await send(1, 'own');
+  expect([await receive(1), await receive(1), await receive(1)]).toEqual([['own'], [], []]);
+
+  const empty = new Uint8Array();
+  const { service, kv } = node;
+  const { messages = [] } = await kv.run(
+    service.peek(wire.PeekRequest.decode(empty), ...callOf(1)),
+  );
+  expect(messages.map(({ state = 0 }) => messageStateOf(state))).toEqual([
+    'held',
+    'running',
+    'held',
+  ]);
+  expect(await kv.run(service.stats(wire.StatsRequest.decode(empty), ...callOf(1)))).toMatchObject({
+    hasHold: true,
+    queues: [{ messages: 3, isHeldBack: true }],
+  });
+
+  expect([await release(1), await release(1)]).toEqual([{ released: true }, { released: false }]);
+  expect(await receive(1)).toEqual(['due', 'delayed']);
+});
+
+test('an ordered message stays held back when the one before it is cancelled', async () => {
+  await node.enqueue(['first', 'second'], { orderingKey: 'ada' });
+  await restore(1);
+  await send(1, 'own', { orderingKey: 'ada' });
+  expect(await receive(1)).toEqual([]);
+  const peek = wire.PeekRequest.decode(new Uint8Array());
+  const { messages: [head] = [] } = await node.kv.run(node.service.peek(peek, ...callOf(1)));
+  await node.kv.run(node.service.cancel({ topic: '', id: head.id }).run(...callOf(1)));
+  expect(await receive(1)).toEqual([]);
+  await release(1);
+  expect(await receive(1)).toEqual(['second']);
+});
+
+test('a poll does not scan the restored messages again', async () => {
+  await node.enqueue(Array.from({ length: 600 }, () => 'restored'));
+  await restore(1);
+  await receive(1);
+  const openView = vi.spyOn(node.kv.machine, 'openView');
+  expect(await receive(1)).toEqual([]);
+  expect(openView).not.toHaveBeenCalled();
+});
+
+test('a restored schedule skips its ticks, even if a program declares it again', async () => {
+  const set = (database: number, name: string, payload = name) =>
+    apply({ kind: 'setSchedule', database, name, ...schedule, payload: Buffer.from(payload) });
+  for (const name of ['billing', 'deleted']) await set(0, name);
+  await restore(1);
+  await set(1, 'billing', 'changed');
+  await set(1, 'own');
+  expect(await ticks()).toEqual(['own']);
+  await apply({ kind: 'deleteSchedule', database: 1, name: 'deleted' });
+  await set(1, 'deleted');
+  expect(await ticks()).toEqual(['deleted', 'own']);
+  await release(1);
+  expect(await ticks()).toEqual(['changed', 'deleted', 'own']);
+});
+
+test('a replacement releases the jobs, unless it replaces a copy', async () => {
+  await node.enqueue(['job']);
+  await restore(1);
+  await restore(2);
+  expect(await receive(1)).toEqual([]);
+  await replace(2, 1);
+  expect(await receive(2)).toEqual([]);
+  await apply({ kind: 'replaceDatabase', id: '', copyId: idOf(2), keptId: idOf(8), keptName: 'a' });
+  expect(await receive(0)).toEqual(['job']);
+});
+
+test("a backup of a copy keeps the hold, and a copy of a copy holds the copy's own jobs too", async () => {
+  await node.enqueue(['job']);
+  await restore(1);
+  await send(1, 'own');
+  await restore(2, 1, false);
+  await restore(3, 1);
+  expect([await receive(2), await receive(3)]).toEqual([['own'], []]);
+});

@@ -1,0 +1,31 @@
+/** golden/hold.json has the load of a held copy, its release, and the stored hold. The file is never regenerated. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { clusterVersionOf, decodeCommand, encodeCommand } from '../../storage/index.ts';
+import { featuresToMove } from '../../storage/kv/load/load-version.ts';
+import { isValidRecord } from '../../storage/kv/validation/record-checks.ts';
+import { DrivenMachine, term } from '../support/storage/driven-machine.ts';
+import { storeOf } from '../support/storage/every-record.ts';
+
+test('a hold of cluster version 7 is stored, read and released as it was written', async () => {
+  const path = join(import.meta.dirname, 'golden/hold.json');
+  const { load, release, key, record } = JSON.parse(await readFile(path, 'utf8'));
+  const driven = await DrivenMachine.open();
+  driven.apply({ kind: 'raiseClusterVersion', term, version: 7 });
+  const replay = (text) => {
+    const bytes = Buffer.from(text, 'base64');
+    const command = decodeCommand(bytes);
+    expect(Buffer.from(encodeCommand(command))).toEqual(bytes);
+    expect(driven.apply(command)).toMatchObject({ outcome: 'done' });
+    return clusterVersionOf(command);
+  };
+  expect(load.map(replay)).toEqual([2, 7, 2]);
+  await driven.restart();
+  expect((await storeOf(driven)).get(key)).toBe(record);
+  expect(driven.machine.holdOf(1)).toEqual({ stamp: 42, schedules: ['billing', 'é'] });
+  // A move takes the record only to a group that holds the jobs back too.
+  expect([isValidRecord(key, record), featuresToMove(key, record)]).toEqual([true, ['heldCopies']]);
+  expect(replay(release)).toBe(7);
+  expect((await storeOf(driven)).has(key)).toBe(false);
+});
