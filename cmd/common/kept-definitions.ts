@@ -54,8 +54,7 @@ export async function keepDefinitions(context: Context, name: string, copy: stri
   }
   for (const index of lacking.indexes)
     await calls.untilReady(index.name).catch(explainConflict(name, index));
-  for (const { orderingKey = '', ...schedule } of lacking.schedules)
-    await client.queues.setSchedule({ ...schedule, ...(orderingKey !== '' && { orderingKey }) });
+  for (const schedule of lacking.schedules) await client.queues.setSchedule(schedule);
   return namesOf(lacking);
 }
 
