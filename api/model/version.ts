@@ -130,6 +130,8 @@ export const featureVersions = {
   sizedDeadLetters: 7,
   /** Turning continuous backup off keeps its setting for the next start. */
   stoppedBackup: 7,
+  /** A restored copy holds the original's jobs back (N-11). */
+  heldCopies: 7,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

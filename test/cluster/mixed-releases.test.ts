@@ -71,6 +71,7 @@ const script = `
   queue stats --db $DB
   queue length --db $DB
   queue purge --db $DB --yes
+  queue release --db $DB
   queue dlq list --db $DB
   queue dlq retry --db $DB --yes
   queue dlq purge --db $DB --yes

@@ -84,7 +84,8 @@ test('a restore brings back schedules, message ids, errors and idempotency keys'
       expected += 1000;
     }
   };
-  await backup('restore', '--as', 'copy');
+  await runKvorum(['db', 'create', 'copy'], { KVORUM_ENDPOINT: node.endpoint });
+  await backup('restore', '--db', 'default', '--replace', 'copy');
   await expectRestored('copy');
 
   await node.kill();

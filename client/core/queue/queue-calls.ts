@@ -164,7 +164,9 @@ export class QueueCalls {
 
   /** Returns the time of its next tick. */
   async setSchedule(schedule: wire.ISchedule): Promise<number> {
-    const { topic = '', orderingKey } = schedule;
+    const { topic = '' } = schedule;
+    // A listed schedule has an empty key in place of none.
+    const orderingKey = schedule.orderingKey === '' ? undefined : schedule.orderingKey;
     const request = { schedule: { ...schedule, topic: wireTopicOf(topic, orderingKey) } };
     const call = this.#client.call(queueMethods.SetSchedule, request);
     const what = 'give a schedule an ordering key';

@@ -49,6 +49,7 @@ export function ownedPartOf(
     case 'changeDeadLetters':
     case 'setSchedule':
     case 'deleteSchedule':
+    case 'releaseQueues':
     case 'setImportRecord':
     case 'createIndex':
     case 'dropIndex':

@@ -152,6 +152,7 @@ test.each([
   'Receive',
   'Cancel',
   'Purge',
+  'Release',
   'Settle',
   'Extend',
   'RetryDeadLetters',
@@ -162,7 +163,9 @@ test.each([
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
   expect(lines).toMatchObject(
-    /DeadLetters|Cancel|Purge|Index|SigningKey|Issuer/.test(name) ? [{ outcome: 'refused' }] : [],
+    /DeadLetters|Cancel|Purge|Release|Index|SigningKey|Issuer/.test(name)
+      ? [{ outcome: 'refused' }]
+      : [],
   );
 });
 
@@ -172,7 +175,9 @@ test('the manual lists every action', () => {
 });
 
 test.each(
-  actions.filter(([name]) => !/DeadLetters|Cancel|Purge|Index|SigningKey|Issuer/.test(name)),
+  actions.filter(
+    ([name]) => !/DeadLetters|Cancel|Purge|Release|Index|SigningKey|Issuer/.test(name),
+  ),
 )('a refused %s is logged with its caller', async (name, { action }) => {
   const { send, lines } = setUp();
   for (const token of ['', 'wrong-secret', 'shop-secret'])

@@ -5,6 +5,7 @@
 import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { SimMutant } from './apply-mutant.ts';
 import { backupMutants } from './backup-mutants.ts';
+import { copyMutants } from './copy-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
 import { liveListMutants } from './live-list-mutants.ts';
@@ -666,6 +667,7 @@ export const simMutants: readonly SimMutant[] = [
   ...grayMutants,
   ...counterMutants,
   ...leaseMutants,
+  ...copyMutants,
   ...transactionMutants,
   ...orderMutants,
   ...liveListMutants,

@@ -117,6 +117,7 @@ test('dropped dead letters are a note', async () => {
   const cluster = new SampleCluster();
   const queues = [{ topic: 'mail', droppedDeadLetters: 2, lastDroppedMs: immediateClock.wall() }];
   cluster.client.forDatabase = () => ({
+    call: () => Promise.resolve({}),
     queues: { schedules: async () => [], stats: async () => queues },
   });
   expect(await run(cluster, '--db', 'shop')).toMatchObject({
