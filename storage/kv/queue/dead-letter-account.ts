@@ -5,10 +5,13 @@
 import { deadLetterBytesMax } from '../../../api/model/index.ts';
 import { decodeNumber, malformed } from './queued-message.ts';
 
+/** Bounds their number too, because a client that lists or retries all dead letters holds them in memory. */
+const letterBytesMin = 1024;
+
 export type DeadLetterAccount = {
   /** Dead letters with a lower number were stored before the account began, and are not in `bytes`. */
   readonly firstNumber: number;
-  /** Of the keys and records. */
+  /** The sum of `sizeOf`. */
   readonly bytes: number;
   /** The dead letters that found no room, or reached their age. */
   readonly dropped: number;
@@ -18,6 +21,10 @@ export type DeadLetterAccount = {
 
 export function openAccount(firstNumber: number): DeadLetterAccount {
   return { firstNumber, bytes: 0, dropped: 0, droppedAt: 0 };
+}
+
+export function sizeOf(key: string, record: string): number {
+  return Math.max(letterBytesMin, key.length + record.length);
 }
 
 export function hasRoomFor(account: DeadLetterAccount, bytes: number): boolean {

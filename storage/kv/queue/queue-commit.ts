@@ -10,7 +10,7 @@ import type { AtomicCommand } from '../model/command.ts';
 import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
-import { hasRoomFor, openAccount, withBytes, withDrop } from './dead-letter-account.ts';
+import { hasRoomFor, openAccount, sizeOf, withBytes, withDrop } from './dead-letter-account.ts';
 import type { DeadLetterAccount } from './dead-letter-account.ts';
 import { OrderedList } from './ordering.ts';
 import type { Delivery, MessageId, QueueName } from './queue-keys.ts';
@@ -343,7 +343,7 @@ export class QueueCommit {
     const number = this.#summaryOf(queue).newestDeadLetter + 1;
     const letterKey = deadLetterKey(queue, number);
     const letter = encodeDeadLetter({ diedAt: now, id, message, error });
-    const bytes = letterKey.length + letter.length;
+    const bytes = sizeOf(letterKey, letter);
     const account = this.#accountOf(queue);
     // The new one goes, because apply cannot scan for the oldest.
     if (account !== undefined && !hasRoomFor(account, bytes)) {
@@ -367,7 +367,7 @@ export class QueueCommit {
     this.#removeTimer(key, record);
     this.#writes.set(key, undefined);
     const account = this.#accountOf(queue);
-    const bytes = key.length + record.length;
+    const bytes = sizeOf(key, record);
     this.#count(queue, {
       deadLetters: -1,
       account: account && withBytes(account, numberOfDeadLetter(key), -bytes),

@@ -19,8 +19,8 @@ type DeadLetterStats = {
   readonly droppedDeadLetters?: number | undefined;
 };
 
-/** The stored size of any dead letter of the workload. */
-const letterBytes = { min: 50, max: 250 };
+/** The least that a dead letter counts as. None of the workload is larger. */
+const letterBytes = 1024;
 
 export class QueueChecker {
   readonly model: QueueModel;
@@ -173,7 +173,7 @@ export class QueueChecker {
     );
     const sizedMin = deadLetters - this.model.unsizedCountIn(topic);
     this.#require(
-      bytes >= sizedMin * letterBytes.min && bytes <= deadLetters * letterBytes.max,
+      bytes >= sizedMin * letterBytes && bytes <= deadLetters * letterBytes,
       () => `${deadLetters} dead letters count as ${bytes} bytes`,
     );
   }

@@ -30,7 +30,12 @@ function newQueue(summary?: string) {
   const fail = ({ message = {}, at = {}, space } = {}) =>
     commit((one, versionstamp) => {
       const times = { deadlineMs: now, delayMs: 0, backoffMs: [] };
-      const enqueue = { topic: 'mail', payload: Uint8Array.of(1), keysIfUndelivered: [], ...times };
+      const enqueue = {
+        topic: 'mail',
+        payload: new Uint8Array(1500),
+        keysIfUndelivered: [],
+        ...times,
+      };
       one.enqueue(0, { ...enqueue, ...message }, 0);
       const key = queueKey({ ...queue, deadlineMs: now, versionstamp, position: 0 });
       expect(one.reject({ key, attempts: 0 }, '', space)).toBe(true);
@@ -50,12 +55,18 @@ test('a retry and a purge return the bytes, and are no drops', () => {
   expect(read()).toMatchObject({ deadLetters: 1, account: { bytes: bytesOf(3), dropped: 0 } });
 });
 
+test('a small dead letter counts as 1 KiB', () => {
+  const { fail, read } = newQueue();
+  fail({ message: { payload: Uint8Array.of(1) } });
+  expect(read().account?.bytes).toBe(1024);
+});
+
 test('a dead letter that finds no room is counted, and its keys are still written', () => {
   const { records, commit, fail, bytesOf, read } = newQueue(
-    `0 0 0 0 1,${deadLetterBytesMax - 100},0,0`,
+    `0 0 0 0 1,${deadLetterBytesMax - 3000},0,0`,
   );
   fail();
-  expect(2 * bytesOf(1)).toBeGreaterThan(100);
+  expect(2 * bytesOf(1)).toBeGreaterThan(3000);
   const before = records.size;
   fail({ message: { keysIfUndelivered: [encodeKey(['lost'])] } });
   expect(records.size).toBe(before + 1);
