@@ -10,6 +10,7 @@ import { decodeBackupState, encodeStoppedBackup } from './backup/backup-codec.ts
 import { decodeDatabase, decodeToken } from './catalog/catalog-record.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { decodeKeyRing, encodeKeyRing, mergeKeyRings } from './catalog/key-ring.ts';
+import { closesPort, isFileToken, portLock } from './catalog/node-tokens.ts';
 import { CheckedEngine } from './checked-engine.ts';
 import { ClusterVersion } from './cluster-version.ts';
 import { decodeCommand } from './command-codec.ts';
@@ -151,6 +152,11 @@ export class LaterAccess {
     for (const { id } of revoked)
       for (const write of restored.execute({ kind: 'revokeToken', id }, at, stored).writes)
         writes.set(...write);
+    // An older state has no lock, so these revocations would open its gRPC port.
+    if (revoked.some((token) => closesPort(token) || isFileToken(token))) {
+      const lock = { kind: 'createToken', database: 0, ...portLock } as const;
+      for (const write of restored.execute(lock, at, stored).writes) writes.set(...write);
+    }
     // After a rotation, the operator has only the new admin token.
     if (!restored.hasAdminToken && revoked.some(({ tokenKind }) => tokenKind === 'admin'))
       for (const { id } of this.#catalog.tokensAfter('', Infinity, at.now, 'admins'))

@@ -46,6 +46,13 @@ test('a restore reaches a versionstamp from before and after an election and an 
     await kvorum('backup', 'restore', at('file'), '--at', saved, '--as', 'x', '--dry-run'),
   ).toContain(saved);
   await kvorum('backup', 'stop');
+  // Without this note, `verify` would soon take the backup for stalled.
+  const isNote = (name: string): boolean => /watermark.stopped$/.test(name);
+  await expect
+    .poll(() => readdirSync(repository, { recursive: true, encoding: 'utf8' }).some(isNote), {
+      timeout: 10_000,
+    })
+    .toBe(true);
 
   const restore = async (stamp = '', ...args: string[]) =>
     await kvorum('backup', 'restore', repository, '--at', stamp, ...args);

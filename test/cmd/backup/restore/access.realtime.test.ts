@@ -101,6 +101,7 @@ async function restore(source = join(root, 'backups'), at = point, ...flags: rea
       .tokensAfter('', 100)
       .map(({ id }) => id[0])
       .join(''),
+    hasPortLock: catalog.hasPortLock,
     keys: catalog.signingKeysOf(1).map(({ id }) => id),
     issuers: catalog.issuersOf(1).map(({ name, audiences }) => `${name} ${audiences.join()}`),
   };
@@ -160,6 +161,11 @@ test.each([
   const change = groupWire.GroupChange.encode({ mirror: { records, version: 9 } }).finish();
   await store([point], [[point + 1, point + 1]], [{ kind: 'changeGroups', term, change }]);
   expect(await restore()).toMatchObject({ tokens });
+});
+
+test('the revocation of the last admin token leaves the port closed', async () => {
+  await store([point], [[point + 1, point + 1]], [revoke(1)]);
+  expect(await restore()).toMatchObject({ tokens: '23', hasPortLock: true });
 });
 
 test('a saved file keeps the setting of the backup, and says what it cannot know', async () => {
