@@ -9,7 +9,6 @@ import {
   findSlotWithQueues,
   isHeldBack,
   readHeldMessages,
-  readHold,
   readMessages,
   readSummaries,
   ViewEndedError,
@@ -54,7 +53,7 @@ type Queue = Pick<QueueDepth, 'database' | 'topic' | 'messages' | 'deadLetters'>
 type Found = { readonly queues: Map<number, readonly Queue[]>; readonly next: Map<number, number> };
 
 type Deps = {
-  readonly state: Pick<KvStateMachine, 'openView' | 'catalog'>;
+  readonly state: Pick<KvStateMachine, 'openView' | 'catalog' | 'holdOf'>;
   readonly clock: Clock;
   /** The state cannot be read: the node must stop. */
   readonly onFatal: (error: unknown) => void;
@@ -149,7 +148,7 @@ export class QueueSurvey {
       { slot },
       { countMax: readMax, bytesMax: Infinity },
     );
-    const hold = await readHold(view, slot);
+    const hold = state.holdOf(slot);
     const queues: Queue[] = [];
     for (const { topic, summary } of items) {
       const { messages, deadLetters, held: count = 0 } = summary;

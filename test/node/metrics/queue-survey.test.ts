@@ -26,6 +26,14 @@ async function open() {
   return { clock, driven, enqueue, survey, onFatal };
 }
 
+test('the messages that a copy holds back have no age', async () => {
+  const { clock, driven, enqueue, survey } = await open();
+  enqueue(['mail']);
+  vi.spyOn(driven.machine, 'holdOf').mockReturnValue({ stamp: 100, schedules: [] });
+  clock.jump(5000);
+  expect(await survey.latest()).toMatchObject({ depths: [{ messages: 1, ageMs: 0 }] });
+});
+
 test('reports the depth and age of the queues of every live database', async () => {
   const { clock, driven, enqueue, survey } = await open();
   for (const [at, name] of ['empty', 'dropped', 'shop'].entries()) {
