@@ -246,6 +246,11 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
   async function kvorum(...args: readonly string[]): Promise<string> {
     return outputOf(await pod(0).exec('kvorum', ...args).ended);
   }
+  /** Returns the exit code of a read with this token. */
+  async function readWith(token: string): Promise<number | null> {
+    const variables = ['KVORUM_TOKEN_FILE=', `DENO_KV_ACCESS_TOKEN=${token}`];
+    return (await pod(0).exec('env', ...variables, 'kvorum', 'kv', 'get', 'count').ended).code;
+  }
   async function untilVoters(count: number): Promise<void> {
     await allPass('readinessProbe');
     await until(
@@ -373,6 +378,17 @@ describe.skipIf(lacksNamespaces || lacksHelm)("the chart's pods", () => {
     publishNames();
     await untilVoters(3);
     expect(await kvorum('kv', 'get', 'count')).toContain(' 3 (u64)');
+  });
+
+  test('accept both tokens during a rotation, and revoke the old one when its key is removed', async () => {
+    const [old, token] = [kubelet.secret('kvorum-auth', 'token'), 'a-token-after-the-rotation'];
+    kubelet.editSecret('kvorum-auth', { token, 'old-token': old });
+    await until('the reloads', () => pods.every(({ log }) => log.includes('were renewed')));
+    await until('the new token', async () => (await readWith(token)) === 0);
+    expect(await readWith(old)).toBe(0);
+    kubelet.editSecret('kvorum-auth', { 'old-token': undefined });
+    await until('the revocation', async () => (await readWith(old)) === 5);
+    expect(await readWith(token)).toBe(0);
   });
 
   test('join by themselves when replicas is raised', async () => {

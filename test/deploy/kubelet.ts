@@ -8,6 +8,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
@@ -21,9 +22,11 @@ import { addressOf } from './network.ts';
 import type { Host } from './network.ts';
 
 type ProbeName = 'startupProbe' | 'livenessProbe' | 'readinessProbe';
+type Keys = { optional?: boolean; items: { key: string; path: string }[] };
 type Volume = {
   name: string;
-  secret?: { secretName: string; defaultMode: number; items: { key: string; path: string }[] };
+  secret?: Keys & { secretName: string; defaultMode: number };
+  projected?: { defaultMode: number; sources: { secret: Keys & { name: string } }[] };
   persistentVolumeClaim?: { claimName: string };
   emptyDir?: object;
 };
@@ -45,8 +48,10 @@ type PodSpec = {
 export class Kubelet {
   readonly #directory: string;
   readonly #image: Image;
-  /** An upgrade keeps these. */
-  readonly #secrets: readonly Manifest[];
+  /** By name and key. An upgrade keeps these. */
+  readonly #secrets: Record<string, Readonly<Record<string, string | undefined>>> = {};
+  /** Each writes the files of one volume of Secrets. */
+  readonly #updates: (() => void)[] = [];
   /** What new pods are made from. */
   manifests: readonly Manifest[];
 
@@ -58,14 +63,23 @@ export class Kubelet {
   ) {
     this.#directory = directory;
     this.#image = image;
-    this.#secrets = secrets;
+    for (const { metadata, data = {} } of secrets) {
+      const decoded = Object.entries(data).map(([key, value]) => [key, atob(value)] as const);
+      this.#secrets[metadata.name] = Object.fromEntries(decoded);
+    }
     this.manifests = manifests;
   }
 
   secret(name: string, key: string): string {
-    const value = this.#secrets.find(({ metadata }) => metadata.name === name)?.data?.[key];
+    const value = this.#secrets[name]?.[key];
     if (value === undefined) throw new Error(`the Secret ${name} has no ${key}`);
-    return atob(value);
+    return value;
+  }
+
+  /** Running pods see the change. A key without a value is removed. */
+  editSecret(name: string, keys: Readonly<Record<string, string | undefined>>): void {
+    this.#secrets[name] = { ...this.#secrets[name], ...keys };
+    for (const update of this.#updates) update();
   }
 
   startPod(name: string, host: Host): Pod {
@@ -120,7 +134,7 @@ export class Kubelet {
   }
 
   /** Everything in a new volume belongs to root and to `fsGroup`. */
-  #provide({ secret, persistentVolumeClaim: claim }: Volume, fsGroup: number): string {
+  #provide({ secret, projected, persistentVolumeClaim: claim }: Volume, fsGroup: number): string {
     const path = claim
       ? join(this.#directory, claim.claimName)
       : mkdtempSync(join(this.#directory, 'volume-'));
@@ -131,10 +145,26 @@ export class Kubelet {
     };
     if (claim) mkdirSync(join(path, 'lost+found'), { recursive: true, mode: 0o700 });
     hand(path, 0o2775);
-    for (const item of secret?.items ?? []) {
-      writeFileSync(join(path, item.path), this.secret(secret?.secretName ?? '', item.key));
-      hand(join(path, item.path), secret?.defaultMode ?? 0);
-    }
+    const sources = secret
+      ? [{ ...secret, name: secret.secretName }]
+      : (projected?.sources.map((source) => source.secret) ?? []);
+    const update = (): void => {
+      // The optional keys come first, because the kubelet changes all files at once.
+      for (const { name, items, optional } of sources.toReversed()) {
+        for (const item of items) {
+          const file = join(path, item.path);
+          if (optional === true && this.#secrets[name]?.[item.key] === undefined) {
+            rmSync(file, { force: true });
+            continue;
+          }
+          writeFileSync(`${file}.new`, this.secret(name, item.key));
+          hand(`${file}.new`, (secret ?? projected)?.defaultMode ?? 0);
+          renameSync(`${file}.new`, file);
+        }
+      }
+    };
+    update();
+    this.#updates.push(update);
     return path;
   }
 }

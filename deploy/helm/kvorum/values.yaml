@@ -62,7 +62,8 @@ storage:
   className: ''
 
 auth:
-  # A Secret with the keys cluster-secret, admin-token, metrics-token and token. Empty: generated once.
+  # A Secret with the keys cluster-secret, admin-token, metrics-token and token, and old-token during a rotation.
+  # Empty: generated once.
   existingSecret: ''
 
 tls:

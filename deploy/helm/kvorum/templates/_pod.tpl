@@ -46,7 +46,7 @@ spec:
           {{- .Files.Get "start-node.sh" | trim | nindent 10 }}
         - start-node
       # A flag, because KVORUM_TOKEN_FILE is taken by the command line.
-      args: [--token-file, /etc/kvorum/auth/token]
+      args: [--token-file, /run/kvorum/token]
       {{- include "kvorum.liveness" . | nindent 6 }}
       lifecycle:
         # The pause serves until the Service has stopped sending connections.
@@ -98,13 +98,29 @@ spec:
         - { name: auth, mountPath: /etc/kvorum/auth, readOnly: true }
         - { name: tls, mountPath: /etc/kvorum/tls, readOnly: true }
         - { name: tmp, mountPath: /tmp }
+        - { name: run, mountPath: /run/kvorum }
         {{- if .Values.backup.claimName }}
         - { name: backups, mountPath: /backups }
         {{- end }}
   volumes:
-    {{- include "kvorum.secretVolume" (dict "name" "auth" "secret" (include "kvorum.authSecret" .) "keys" (list "cluster-secret" "admin-token" "metrics-token" "token")) | nindent 4 }}
+    - name: auth
+      projected:
+        defaultMode: 288 # 0440
+        sources:
+          - secret:
+              name: {{ include "kvorum.authSecret" . | quote }}
+              items:
+                {{- range list "cluster-secret" "admin-token" "metrics-token" "token" }}
+                - { key: {{ . }}, path: {{ . }} }
+                {{- end }}
+          - secret:
+              name: {{ include "kvorum.authSecret" . | quote }}
+              optional: true
+              items: [{ key: old-token, path: old-token }]
     {{- include "kvorum.secretVolume" (dict "name" "tls" "secret" (include "kvorum.tlsSecret" .) "keys" (list "tls.crt" "tls.key" "ca.crt")) | nindent 4 }}
     - { name: tmp, emptyDir: {} }
+    # In memory, so that the token reaches no disk.
+    - { name: run, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
     {{- with .Values.backup.claimName }}
     - name: backups
       persistentVolumeClaim: { claimName: {{ quote . }} }
