@@ -47,12 +47,11 @@ test('a restore reaches a versionstamp from before and after an election and an 
   ).toContain(saved);
   await kvorum('backup', 'stop');
   // Without this note, `verify` would soon take the backup for stalled.
-  const isNote = (name: string): boolean => /watermark.stopped$/.test(name);
   await expect
-    .poll(() => readdirSync(repository, { recursive: true, encoding: 'utf8' }).some(isNote), {
+    .poll(() => readdirSync(repository, { recursive: true, encoding: 'utf8' }).join(), {
       timeout: 10_000,
     })
-    .toBe(true);
+    .toMatch(/watermark.stopped/);
 
   const restore = async (stamp = '', ...args: string[]) =>
     await kvorum('backup', 'restore', repository, '--at', stamp, ...args);
