@@ -65,7 +65,8 @@ export function findUnsafeClaims(
   const proven = require
     .filter((each) => String(valueOfRule(each)) === 'true')
     .map(({ field }) => field);
-  return [...claims.difference(new Set(trustedClaims))].flatMap((claim) => {
+  return [...claims].flatMap((claim) => {
+    if (trustedClaims.includes(claim)) return [];
     const proofs = verifiable.get(claim);
     if (proofs ? proofs.some((proof) => proven.includes(proof)) : !editable.test(claim)) return [];
     const remedy = proofs
