@@ -8,7 +8,7 @@ import type { Connection } from './connection.ts';
 import { isControlFlow } from './control-flow.ts';
 import type { KvorumCallError } from './errors.ts';
 import { isUnlimited } from './outage-warning.ts';
-import { isOtherUser, lifetimeOf } from './token-claims.ts';
+import { isOtherUser, lifetimeOf, subjectOf } from './token-claims.ts';
 import { askForToken, signedOutError, unavailable } from './token-function.ts';
 import type { KvCachedTokenFunction } from './token-function.ts';
 import { nextState, type HeldToken, type TokenEvent, type TokenState } from './token-state.ts';
@@ -61,6 +61,7 @@ export class TokenSource {
   readonly #hungMs: number;
   #state: TokenState = { name: 'waiting' };
   #latest: string | undefined;
+  #hasWorked = false;
   /** Renewals are numbered: the last that started, and that asked for a fresh token; the highest that ended, and with a result. */
   #lastStarted = 0;
   #lastFresh = 0;
@@ -206,6 +207,7 @@ export class TokenSource {
     }
     if (token.isAccepted) return;
     token.isAccepted = true;
+    this.#hasWorked = true;
     this.#refusedCount = 0;
     if (token === this.#state.token) this.#pauseMs = pauseMsMin;
     this.#apply({ kind: 'accepted', token });
@@ -333,7 +335,9 @@ export class TokenSource {
     if (reason !== 'usual') this.#owesFresh = false;
     connection?.onTokenResult();
     const latest = this.#latest;
-    if (latest !== undefined && (result === null || isOtherUser(latest, result))) {
+    // A placeholder that a node has refused was no user, so the calls that wait for a real token go on.
+    const wasNobody = !this.#hasWorked && this.#state.refusal && subjectOf(latest) === undefined;
+    if (latest !== undefined && (result === null || (!wasNobody && isOtherUser(latest, result)))) {
       onDeparture(result);
       return this.#closedError;
     }

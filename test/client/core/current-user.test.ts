@@ -91,6 +91,17 @@ test('a write that waited for a token when the user changed is known not to be a
   expect([node.applied, kv.user.id]).toEqual([[], 'bob']);
 });
 
+test('a refused placeholder is no user, but a stored token that has worked is', async () => {
+  for (const isValid of [false, true]) {
+    const { node, ask, kv } = setUp();
+    ask.mockReturnValueOnce(isValid ? node.issue(600_000) : 'placeholder');
+    if (isValid) await node.settle(kv.get(['a']));
+    node.valid.clear();
+    await node.settle(kv.set([1n], 1), 3000);
+    expect([kv.user.id, node.writers]).toEqual(['ada', isValid ? [] : ['ada']]);
+  }
+});
+
 test('a slow renewal does not bring back a user who has gone', async () => {
   const { node, clock, ask, signIn, kv } = setUp();
   await node.settle(kv.get(['a']));
