@@ -7,7 +7,6 @@ import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
-import { refuseReadOnly } from '../read-only.ts';
 import type { CommandResult } from './backup-command.ts';
 import type { Backups, Continuous, GroupBackup, Restore } from './types.ts';
 
@@ -36,7 +35,6 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
   /** Requests share it, so that at most one process lists. */
   let listing: Promise<CommandResult> | undefined;
   return new Hono()
-    .use(refuseReadOnly(backend))
     .get('/', async (c) => c.json<Backups>({ ...(await findBackups(backend)), restore }))
     .get('/repository', async (c) => {
       const call = { action: 'list', source: await requireSource(backend), options: [] } as const;

@@ -11,7 +11,6 @@ import { describePart, partsOf, pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
 import { pageOf, pageQuery, pageRows } from '../paging.ts';
-import { refuseReadOnly } from '../read-only.ts';
 import type {
   Catalog,
   DatabaseInfo,
@@ -49,7 +48,6 @@ function withAllowance(database: DatabaseInfo): DatabaseInfo {
 export function catalogRoutes(backend: Backend): Hono {
   const catalog = (): CatalogClient => backend.cluster().catalog;
   return new Hono()
-    .use(refuseReadOnly(backend))
     .get('/', async (c) => {
       const [databases, tokens] = await Promise.all([
         catalog().databases({ withUsage: true }),
