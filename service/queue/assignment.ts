@@ -128,7 +128,6 @@ export class Assignment {
         now: () => Math.max(clock.wall(), state.now),
         openView: state.openView,
         isClaimed: (key) => this.#claims.byKey.has(key),
-        findHold: () => state.holdOf(slot),
         onHeldBack: () => void this.#heldBack.add(queue),
         onReady: () => this.#serveSoon(queue),
         onFailure,

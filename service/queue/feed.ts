@@ -22,6 +22,7 @@ import {
   isHeldBack,
   leaseOfMessage,
   messagesRange,
+  readHold,
   readMessages,
   ViewEndedError,
 } from '../../storage/index.ts';
@@ -43,7 +44,6 @@ export type QueueFeedDeps = {
   readonly now: () => number;
   readonly openView: () => ReadView;
   readonly isClaimed: (key: string) => boolean;
-  readonly findHold: () => Hold | undefined;
   /** Called when the feed passes over a message that is held back. Only a reopened feed finds that message. */
   readonly onHeldBack: () => void;
   /** Called when `take` may have more to return. */
@@ -56,7 +56,7 @@ export class QueueFeed {
   readonly #queue: QueueName;
   readonly #deps: QueueFeedDeps;
   /** A hold comes only with a load or a move, so it is read once. */
-  readonly #hold: Hold | undefined;
+  #hold: Hold | undefined | 'unread' = 'unread';
   /** The messages found and not yet taken, in order. */
   readonly #ready = new Map<string, FoundMessage>();
   /** Ordered messages that appeared before the cursor, in that order. At most `readCountMax`. */
@@ -78,7 +78,6 @@ export class QueueFeed {
   constructor(queue: QueueName, deps: QueueFeedDeps) {
     this.#queue = queue;
     this.#deps = deps;
-    this.#hold = deps.findHold();
     this.#next = messagesRange(queue).start;
   }
 
@@ -157,7 +156,7 @@ export class QueueFeed {
   }
 
   #passesOver(key: string): boolean {
-    if (!isHeldBack(key, this.#hold)) return false;
+    if (this.#hold === 'unread' || !isHeldBack(key, this.#hold)) return false;
     this.#deps.onHeldBack();
     return true;
   }
@@ -177,6 +176,7 @@ export class QueueFeed {
     const view = openView();
     let found: PageOf<StoredMessage> = { items: [], hasMore: false };
     try {
+      if (this.#hold === 'unread') this.#hold = await readHold(view, this.#queue.slot);
       const page = { countMax: readCountMax, bytesMax: readBytesMax, from: this.#next };
       found = await readMessages(view, this.#queue, page);
     } catch (error) {

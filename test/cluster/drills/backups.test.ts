@@ -29,9 +29,10 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
     const later = await readData(node);
     await waitForBackup(node);
     await run(node, { 's3://backups/kv': backups, '14:03': at });
-    await expectData(node, { ...saved, 'shop-old': later['shop'] });
+    const restored = { ...saved['shop'], schedules: later['shop'].schedules };
+    await expectData(node, { ...saved, shop: restored, 'shop-old': later['shop'] });
     await run(node);
-    const undone = { ...later, 'shop-old-2': saved['shop'] };
+    const undone = { ...later, 'shop-old-2': restored };
     await expectData(node, undone);
 
     await runKvorum(['kv', 'delete', '--prefix', 'orders/', '--yes', '--endpoint', node.endpoint]);

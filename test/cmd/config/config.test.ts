@@ -56,6 +56,7 @@ test('the defaults match the documentation, and the result is frozen', () => {
     heartbeatMs: 50,
     clockSkewMsMax: 10_000,
     replicaTimeoutMs: 60_000,
+    requiresVolume: false,
     autoHeal: false,
     exitsIfRemoved: false,
     mayBootstrap: true,
