@@ -16,8 +16,8 @@ export function suggest(word: string, names: readonly string[]): string {
 }
 
 /** Whether `word` is `name`, or a misspelling of it. */
-export function isNear(word: string, name: string): boolean {
-  return countEdits(fold(word).slice(0, 64), fold(name)) <= 2;
+export function isNear(word: string, name: string, editsMax = 2): boolean {
+  return countEdits(fold(word).slice(0, 64), fold(name)) <= editsMax;
 }
 
 /** The Levenshtein distance. */

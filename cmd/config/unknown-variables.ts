@@ -95,12 +95,18 @@ export function findUnknownVariables(
     const candidates = settable.filter(
       (each) => each.length >= distinctLengthMin || each[0] === name[0],
     );
-    const near = candidates.filter((each) => isNear(upper, prefix + each));
+    const near = candidates.filter((each) => isNear(upper, prefix + each, editsMaxOf(name, each)));
     if (near.length > 0) return unknown('a name closely', hintFor(name, near));
     if (!hasPrefix) return [];
     const hint = hintFor(name, candidates);
     return unknown(hint === '' ? 'nothing' : 'a name', hint);
   });
+}
+
+/** Two edits turn NODE into NAME, so of a short name they count only as swapped letters. */
+function editsMaxOf(typed: string, name: string): number {
+  const lettersOf = (word: string): string => word.split('').toSorted().join('');
+  return name.length >= distinctLengthMin || lettersOf(typed) === lettersOf(name) ? 2 : 1;
 }
 
 function hintFor(name: string, candidates: readonly string[]): string {

@@ -1,6 +1,6 @@
 /**
  * A read shows a blob as its header (api/model/blob.ts), so a program that renames or rewrites the entry would destroy
- * the content. The test needs no state, because the header may come from another cluster.
+ * the content. A bare header is refused whatever the state, because the header may come from another cluster.
  */
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import {
@@ -11,6 +11,7 @@ import {
   isSmallBlob,
   uploadedBlob,
   type Mutation,
+  type Value,
 } from '../../api/model/index.ts';
 import { deserialize, tags } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
@@ -22,25 +23,55 @@ import type { AtomicCommand } from '../../storage/index.ts';
 const headerBytesMax = 64;
 /** Both fields of a header begin with this letter. */
 const initial = 'b'.charCodeAt(0);
+/** The field `blob` with a small integer, as V8 writes it. */
+const layoutField = Buffer.from('\u0004blobI', 'latin1');
 const objectTag = tags.object.charCodeAt(0);
 const chunkPart = encodeKey([inlineBlob.chunkPart]);
 const chunkSuffixBytes = encodeKey([inlineBlob.chunkPart, 0]).length;
 const markerPrefix = encodeKey([importMarkerPart]);
 
 type Commit = Pick<AtomicCommand, 'checks' | 'mutations' | 'areSeparate'>;
-type Header = { readonly layout: number; readonly bytes: number };
+type Header = { readonly layout: number; readonly bytes: number; readonly isBare: boolean };
 
-/** Throws `InvalidRequestError` if the commit sets a blob's header or chunk without the rest of the blob. */
-export function requireWholeBlobs(commit: Commit): void {
-  if (!commit.mutations.some(isPartOfBlob) || isOfImport(commit)) return;
+/**
+ * Throws `InvalidRequestError` if the commit sets a blob's header or chunk without the rest of the blob. `find` gives the
+ * value that a key has now.
+ */
+export function requireWholeBlobs(
+  commit: Commit,
+  find: (key: Uint8Array) => Value | undefined,
+): void {
+  if (!commit.mutations.some(resemblesPart) || isOfImport(commit)) return;
+  const parts = commit.mutations.filter((each) => isChunk(each) || headerOf(each)?.isBare === true);
   // Separate commits have different versionstamps, which a reader takes as damage.
-  if (commit.areSeparate !== true && areWhole(commit.mutations.filter(isPartOfBlob))) return;
+  const isWhole = parts.length === 0 || (commit.areSeparate !== true && areWhole(parts));
+  if (isWhole && !editsHeader(commit, find)) return;
   throw new InvalidRequestError(
     "This value is a blob's header or chunk, not its content, so the write would lose the file. Copy a file with getBlob and setBlob. If the value { blob, bytes } is your own, rename one of its fields.",
   );
 }
 
-function isPartOfBlob(mutation: Mutation): boolean {
+/** A header with more fields may be a program's own record, unless the commit touches a blob with that header. */
+function editsHeader(
+  { checks, mutations }: Commit,
+  find: (key: Uint8Array) => Value | undefined,
+): boolean {
+  const nameOf = ({ layout, bytes }: Header): string => `${layout} ${bytes}`;
+  const edited = new Set(
+    mutations.flatMap((each) => {
+      const header = headerOf(each);
+      return header?.isBare === false ? [nameOf(header)] : [];
+    }),
+  );
+  if (edited.size === 0) return false;
+  return [...checks, ...mutations].some((each) => {
+    const value = 'key' in each ? find(each.key) : undefined;
+    const header = value && readHeader(value);
+    return header?.isBare === true && edited.has(nameOf(header));
+  });
+}
+
+function resemblesPart(mutation: Mutation): boolean {
   return isChunk(mutation) || headerOf(mutation) !== undefined;
 }
 
@@ -52,17 +83,23 @@ function isChunk(mutation: Mutation): boolean {
 
 function headerOf(mutation: Mutation): Header | undefined {
   if (mutation.kind !== 'set' && mutation.kind !== 'setVersionstampedKey') return undefined;
-  const { encoding, bytes: data } = mutation.value;
+  return readHeader(mutation.value);
+}
+
+function readHeader({ encoding, bytes: data }: Value): Header | undefined {
   // Keeps ordinary values from being deserialized. A two-byte string has a byte of padding before it.
-  if (encoding !== 'v8' || data.length > headerBytesMax || data[2] !== objectTag) return undefined;
-  if (data[5] !== initial && data[6] !== initial) return undefined;
+  if (encoding !== 'v8' || data[2] !== objectTag) return undefined;
+  const mayBeBare = data.length <= headerBytesMax && (data[5] === initial || data[6] === initial);
+  if (!mayBeBare && !Buffer.prototype.includes.call(data, layoutField)) return undefined;
   const fields = new Map<string, unknown>(Object.entries(toObject(deserialize(data)?.value)));
   const [layout, bytes] = [fields.get('blob'), fields.get('bytes')];
-  if (fields.size !== 2 || typeof bytes !== 'number' || !isCount(bytes)) return undefined;
-  if (layout === uploadedBlob.layout && bytes <= limits.blobBytesMax) return { layout, bytes };
+  if (typeof bytes !== 'number' || !isCount(bytes)) return undefined;
+  const isBare = fields.size === 2;
+  if (layout === uploadedBlob.layout && bytes <= limits.blobBytesMax)
+    return { layout, bytes, isBare };
   // An empty inline blob has no content to lose.
   const isInline = layout === inlineBlob.layout && bytes > 0 && isSmallBlob(bytes);
-  return isInline ? { layout, bytes } : undefined;
+  return isInline ? { layout, bytes, isBare } : undefined;
 }
 
 /** Returns true if `parts` are exactly the headers and chunks of inline blobs. */

@@ -223,11 +223,14 @@ export class ClientData {
     { deadline, holdMs, priority }: WriteOptions,
   ): Promise<CommandResult> {
     if (isReadOnly || command.database !== database) denyUngranted();
-    if (command.kind === 'atomic') requireWholeBlobs(command);
+    if (command.kind === 'atomic') {
+      // First, so that a refusal tells nothing of another user's blob.
+      prefixes?.requireCommit(command);
+      requireWholeBlobs(command, (key) => this.#gateway.state.get(database, key)?.value);
+    }
     if (prefixes === undefined)
       return this.#write(command, { deadline, holdMs, user: undefined, priority });
-    if (command.kind === 'atomic') prefixes.requireCommit(command);
-    else if (!keylessKinds.has(command.kind)) denyUngranted();
+    if (command.kind !== 'atomic' && !keylessKinds.has(command.kind)) denyUngranted();
     if (command.kind !== 'closeSession') prefixes.requireWriter();
     const checked =
       command.kind === 'atomic' ? this.#values.require(command, prefixes.user) : command;

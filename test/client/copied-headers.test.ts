@@ -20,6 +20,13 @@ test.each([
     'getBlob',
   );
   await expect(kv.set([name, kv.commitVersionstamp()], value)).rejects.toThrow('getBlob');
+  for (const edited of [
+    { ...value, note: 'n'.repeat(100) },
+    { version: 2, ...value },
+  ]) {
+    await expect(kv.set(from, edited)).rejects.toThrow('getBlob');
+    await expect(kv.atomic().set(to, edited).delete(from).commit()).rejects.toThrow('getBlob');
+  }
   // These share a batch, in which only the ordinary value must succeed.
   const entries = await Array.fromAsync(kv.list({ prefix: [name] }));
   const results = await Promise.allSettled(
@@ -37,4 +44,11 @@ test('the header of an empty small blob is all its content', async () => {
   await kv.setBlob(['empty'], new Uint8Array());
   await kv.set(['copy'], (await kv.get(['empty'])).value);
   expect((await kv.getBlob(['copy'])).value).toEqual(new Uint8Array());
+});
+
+test("a program's own record may have the fields of a header", async () => {
+  const record = { blob: 2, bytes: 5, name: 'a' };
+  await kv.setBlob(['record'], new Uint8Array(6));
+  for (const name of ['a', 'b']) await kv.set(['record'], { ...record, name });
+  expect((await kv.get(['record'])).value).toEqual({ ...record, name: 'b' });
 });

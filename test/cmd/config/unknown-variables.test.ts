@@ -67,12 +67,18 @@ test.each([
     expect(await runWith(typed, line)).toMatchObject({ code: 0, stderr: '' });
 });
 
-test.each(['KVORUM_VERSION', 'KVORUM_HOME', 'KVORUM_URL', 'KVORUM_TOKEN', 'KV_DATA', 'QUORUM_DB'])(
-  '%s ends no command',
-  async (variable) => {
-    expect(await runWith(variable, 'kv set a 1')).toMatchObject({ code: 0 });
-  },
-);
+test.each([
+  'KVORUM_VERSION',
+  'KVORUM_HOME',
+  'KVORUM_NODE',
+  'KVORUM_JSON',
+  'KVORUM_URL',
+  'KVORUM_TOKEN',
+  'KV_DATA',
+  'QUORUM_DB',
+])('%s ends no command', async (variable) => {
+  expect(await runWith(variable, 'kv set a 1')).toMatchObject({ code: 0 });
+});
 
 test.each(['KVORUM', 'KVORUM_PEER', 'KVORUM_G2_READ_REPLICAS'])(
   'what Kubernetes adds for the service %s is silent',

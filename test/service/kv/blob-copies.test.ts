@@ -12,7 +12,8 @@ const set = (key, bytes, encoding = 'v8') => ({
 const header = (value) => set(['file'], serialize(value));
 const chunk = (number, bytes, key = 'file') =>
   set([key, 'kvorum.blob', number], new Uint8Array(bytes), 'bytes');
-const check = (mutations, more?) => () => requireWholeBlobs({ checks: [], mutations, ...more });
+const check = (mutations, more?) => () =>
+  requireWholeBlobs({ checks: [], mutations, ...more }, () => undefined);
 
 const double = (value) => [0x4e, ...new Uint8Array(Float64Array.of(value).buffer)];
 const wide = (text) => [0, 0x63, 2 * text.length, ...Buffer.from(text, 'utf16le')];
