@@ -105,8 +105,11 @@ export function findUnknownVariables(
 
 /** Two edits turn NODE into NAME, so of a short name they count only as swapped letters. */
 function editsMaxOf(typed: string, name: string): number {
-  const lettersOf = (word: string): string => word.split('').toSorted().join('');
   return name.length >= distinctLengthMin || lettersOf(typed) === lettersOf(name) ? 2 : 1;
+}
+
+function lettersOf(word: string): string {
+  return word.split('').toSorted().join('');
 }
 
 function hintFor(name: string, candidates: readonly string[]): string {

@@ -56,7 +56,6 @@ function editsHeader(
   { checks, mutations }: Commit,
   find: (key: Uint8Array) => Value | undefined,
 ): boolean {
-  const nameOf = ({ layout, bytes }: Header): string => `${layout} ${bytes}`;
   const edited = new Set(
     mutations.flatMap((each) => {
       const header = headerOf(each);
@@ -69,6 +68,10 @@ function editsHeader(
     const header = value && readHeader(value);
     return header?.isBare === true && edited.has(nameOf(header));
   });
+}
+
+function nameOf({ layout, bytes }: Header): string {
+  return `${layout} ${bytes}`;
 }
 
 function resemblesPart(mutation: Mutation): boolean {
@@ -90,7 +93,7 @@ function readHeader({ encoding, bytes: data }: Value): Header | undefined {
   // Keeps ordinary values from being deserialized. A two-byte string has a byte of padding before it.
   if (encoding !== 'v8' || data[2] !== objectTag) return undefined;
   const mayBeBare = data.length <= headerBytesMax && (data[5] === initial || data[6] === initial);
-  if (!mayBeBare && !Buffer.prototype.includes.call(data, layoutField)) return undefined;
+  if (!mayBeBare && !asBuffer(data).includes(layoutField)) return undefined;
   const fields = new Map<string, unknown>(Object.entries(toObject(deserialize(data)?.value)));
   const [layout, bytes] = [fields.get('blob'), fields.get('bytes')];
   if (typeof bytes !== 'number' || !isCount(bytes)) return undefined;
@@ -129,4 +132,8 @@ function isOfImport({ checks, mutations }: Commit): boolean {
 function hasAt(key: Uint8Array, part: Uint8Array, start: number): boolean {
   for (let at = 0; at < part.length; at += 1) if (key[start + at] !== part[at]) return false;
   return true;
+}
+
+function asBuffer(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }

@@ -187,14 +187,12 @@ describe.each([
     expect(await kv.count({ prefix })).toBe(0);
   });
 
-  test('a store can change its namespace, and warns if it is shared', () => {
-    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  test('a store can change its namespace, and refuses a second Keyv', () => {
     const keyv = newKeyv();
     keyv.namespace = 'a';
-    expect(warn).not.toHaveBeenCalled();
-    expect(new Keyv(keyv.store, { namespace: 'b' }).store.namespace).toBe('b');
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('each Keyv'));
-    warn.mockRestore();
+    expect(keyv.store.namespace).toBe('a');
+    expect(() => new Keyv(keyv.store, { namespace: 'b' })).toThrow('each Keyv');
+    expect(keyv.store.namespace).toBe('a');
   });
 
   test('an expired item is absent before the node removes it', async () => {
