@@ -7,8 +7,10 @@
  *
  * An inline blob already consists of entries, but is readable only if one commit wrote them all.
  */
+import { limits } from '../../api/index.ts';
 import { deserialize, serialize } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
+import { compareBytes } from '../../base/byte-arrays.ts';
 import { toObject } from '../../base/realms.ts';
 import {
   encodeKey,
@@ -53,6 +55,8 @@ export function readHeader({ encoding, bytes }: Value): Header | undefined {
   const size = fields.get(fields.size === 1 ? exportedField : 'bytes');
   if (typeof size !== 'number' || !isCount(size)) return undefined;
   if (fields.size === 1) return { layout: 'exported', bytes: size };
+  // A value with more fields, or with a size that no blob has, is a program's own.
+  if (fields.size !== 2 || size > limits.blobBytesMax) return undefined;
   if (fields.get('blob') === uploadedBlob.layout) return { layout: 'uploaded', bytes: size };
   const isInline = fields.get('blob') === inlineBlob.layout && isSmallBlob(size);
   return isInline ? { layout: 'inline', bytes: size } : undefined;
@@ -68,10 +72,19 @@ export function isBlobPart(key: Uint8Array): boolean {
 
 /** For a source that lists an uploaded blob's header, but cannot have its content. */
 export function requireNoDanglingBlob(entry: Entry): Entry {
-  if (readHeader(entry.value)?.layout !== 'uploaded') return entry;
-  throw invalidSource(
-    `${describe(entry)} is the header of a blob whose content is not in the source; use kvorum export, which includes it`,
-  );
+  if (readHeader(entry.value)?.layout === 'uploaded') throw missingContent(entry);
+  return entry;
+}
+
+/** Passes the pages on, up to one in which `joinBlobs` would find that a blob lacks content. */
+export async function* requireWholeBlobs(pages: Pages): Pages {
+  const joiner = new Joiner();
+  for await (const page of pages) {
+    for (const item of page) joiner.add(item);
+    joiner.units.length = 0;
+    yield page;
+  }
+  joiner.end();
 }
 
 /** Yields the exported form of a blob. `content` comes in pieces of any size. */
@@ -97,7 +110,10 @@ export async function* splitBlob(
   if (rest.length > 0) yield [part(rest)];
 }
 
-/** Reassembles blobs. Only keys under a blob's key may lie between its header and its parts, as in key order. */
+/**
+ * Reassembles blobs. Only keys under a blob's key may lie between its header and its parts, as in key order. Refuses a
+ * header without its content: a node lets an import write that header, even over a real blob.
+ */
 export async function* joinBlobs(pages: Pages): Pages<Unit> {
   const joiner = new Joiner();
   for await (const page of pages) {
@@ -123,27 +139,29 @@ class Joiner {
   readonly #open: OpenBlob[] = [];
 
   add(item: Item): void {
-    for (let blob = this.#open.at(-1); blob !== undefined; blob = this.#open.at(-1)) {
-      if (item.kind === 'entry' && isNextPart(blob, item)) {
-        blob.parts.push(item);
-        blob.count += 1;
-        return this.#emit(blob);
+    const open = this.#open.at(-1);
+    if (open !== undefined) {
+      if (item.kind === 'entry' && isNextPart(open, item)) {
+        open.parts.push(item);
+        open.count += 1;
+        return this.#emit(open);
       }
-      if (item.kind === 'entry' && blob.count === 0 && isUnder(blob.header.key, item.key)) break;
-      this.#abandon(blob);
+      if (item.kind !== 'entry' || !mayPrecedePart(open, item)) throw missingPart(open);
     }
     const header = item.kind === 'entry' ? readHeader(item.value) : undefined;
-    if (item.kind === 'message' || header === undefined || header.layout === 'uploaded') {
-      this.units.push(item.kind === 'entry' && this.#open.length > 0 ? amidBlob(item) : item);
+    if (item.kind === 'message' || header === undefined) {
+      this.units.push(item.kind === 'entry' && open !== undefined ? amidBlob(item) : item);
       return;
     }
+    if (header.layout === 'uploaded') throw missingContent(item);
     const blob = { header: item, layout: header.layout, bytes: header.bytes, parts: [], count: 0 };
     this.#open.push(blob);
     this.#emit(blob);
   }
 
   end(): void {
-    for (const blob of this.#open.toReversed()) this.#abandon(blob);
+    const open = this.#open.at(-1);
+    if (open !== undefined) throw missingPart(open);
   }
 
   #emit({ header, layout, bytes, parts, count }: OpenBlob): void {
@@ -156,13 +174,6 @@ class Joiner {
       const data = Buffer.concat(parts.splice(0).map(({ value }) => value.bytes));
       this.units.push({ ...header, kind: 'chunk', number, data, blobBytes: bytes, isLast });
     }
-  }
-
-  /** What only resembles an inline blob is kept as it is. */
-  #abandon(blob: OpenBlob): void {
-    if (blob.layout === 'exported') throw missingPart(blob);
-    this.#open.pop();
-    this.units.push(...[blob.header, ...blob.parts].map(amidBlob));
   }
 }
 
@@ -179,11 +190,24 @@ function isNextPart({ header, layout, bytes, count }: OpenBlob, { key, value }: 
   );
 }
 
+function mayPrecedePart({ header, layout, count }: OpenBlob, { key }: Entry): boolean {
+  if (!isUnder(header.key, key)) return false;
+  if (layout === 'exported') return count === 0;
+  return compareBytes(key, partKey(header.key, layout, count)) < 0;
+}
+
 function partKey(key: Uint8Array, layout: OpenBlob['layout'], number: number): Buffer {
   return Buffer.concat([key, encodeKey([partNames[layout], number])]);
 }
 
-function missingPart({ header, count }: OpenBlob): TransferError {
+function missingContent(header: Entry): TransferError {
+  return invalidSource(
+    `${describe(header)} is the header of a blob whose content is not in the source; use kvorum export, which includes it. If the content is lost, delete the entry from the source; if the value is your own, rename one of its fields there`,
+  );
+}
+
+function missingPart({ header, layout, count }: OpenBlob): TransferError {
+  if (layout === 'inline') return missingContent(header);
   return invalidSource(
     `${describe(header)} is a blob whose part ${count} is missing, out of order or of the wrong size`,
   );

@@ -15,7 +15,7 @@ import { readHeader, splitBlob } from './blobs.ts';
 import { toIndexDefinition, toScheduleDefinition } from './definitions.ts';
 import { isMarkerKey } from './import/marker.ts';
 import { chooseIndexes, IndexKeys, listIndexes } from './indexes.ts';
-import { asBuffer, schedulesLeftOut } from './item.ts';
+import { asBuffer, describe, schedulesLeftOut } from './item.ts';
 import type { Definition, Entry, Message, Notes, Pages, SourcePages } from './item.ts';
 import { earlyMessageBytesMax, readMessages, type MessagePage } from './messages.ts';
 
@@ -84,7 +84,8 @@ export async function* readDatabase(
   ];
   if (definitions.length > 0) yield definitions;
   const indexKeys = new IndexKeys(asKeys ? indexes : []);
-  const messages = readMessages(database, prefix, notes);
+  const onHeldBack = (): void => noteHeldBack('messages', database, notes);
+  const messages = readMessages({ ...database, onHeldBack }, prefix, notes);
   try {
     yield* readItems(database, prefix, { indexKeys, messages }, notes);
     yield* indexKeys.read();
@@ -95,17 +96,30 @@ export async function* readDatabase(
 }
 
 async function readSchedules(
-  { queues, reads }: Database,
+  database: Database,
   prefix: Uint8Array,
   notes: Notes,
 ): Promise<readonly Definition[]> {
+  const { queues, reads } = database;
   const all = await queues.schedules({ eventual: reads !== undefined }).catch((error: unknown) => {
     if (error instanceof Error && isUnknownMethod(error.cause)) return [];
     throw error;
   });
-  if (prefix.length === 0) return all.map(toScheduleDefinition);
-  if (all.length > 0) notes.add(schedulesLeftOut);
-  return [];
+  if (prefix.length > 0) {
+    if (all.length > 0) notes.add(schedulesLeftOut);
+    return [];
+  }
+  const own = all.filter(({ isHeldBack }) => isHeldBack !== true);
+  if (own.length < all.length) noteHeldBack('schedules', database, notes);
+  return own.map(toScheduleDefinition);
+}
+
+/** An import would run these jobs, which belong to the copy's original (N-11). */
+function noteHeldBack(jobs: 'messages' | 'schedules', { salvage }: Database, notes: Notes): void {
+  const flag = salvage?.database === undefined ? '' : ` --db ${salvage.database}`;
+  notes.add(
+    `the source is a restored copy, and the ${jobs} that it holds back were left out; to let them run there and to include them: kvorum queue release${flag}`,
+  );
 }
 
 async function* readItems(
@@ -181,16 +195,17 @@ async function* entriesOf(database: Database, listed: readonly Entry[], notes: N
   const entries: Entry[] = [];
   let small: SmallBlobs = new Map();
   for (const [at, entry] of listed.entries()) {
+    const layout = readHeader(entry.value)?.layout;
     if (isMarkerKey(entry.key)) {
       notes.add('an import into the database is unfinished; its progress marker was left out');
-    } else if (readHeader(entry.value)?.layout === 'uploaded') {
+    } else if (layout === 'uploaded') {
       yield entries.splice(0);
       if (!small.has(entry)) small = await readSmallBlobs(database, listed.slice(at));
       const content = small.get(entry);
       yield* content
         ? splitBlob(entry, content.length, [content])
         : readBlob(database, entry, notes);
-    } else {
+    } else if (layout !== 'inline' || (await database.keepsBlob?.(entry.key)) !== false) {
       entries.push(entry);
     }
   }
@@ -242,7 +257,13 @@ async function* readBlob(database: Database, listed: Entry, notes: Notes): Pages
     const options = { withExpiry: true, ...database.reads };
     const [now] = (await database.kv.read([listed.key], options)).entries;
     noteChange(listed, now?.versionstamp, notes);
-    if (now?.value !== undefined) yield [toEntry({ ...now, key: listed.key })];
+    if (now?.value === undefined) return;
+    if (readHeader(now.value)?.layout === 'uploaded') {
+      notes.add(
+        `${describe({ key: listed.key })} has a blob's header without content, which an import will refuse; delete the entry, or rename one of its fields, and export again`,
+      );
+    }
+    yield [toEntry({ ...now, key: listed.key })];
     return;
   }
   const { head, data } = first.value ?? {};

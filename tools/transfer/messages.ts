@@ -18,6 +18,8 @@ type Queues = {
   readonly kv: Pick<KvorumClient, 'call'>;
   readonly queues: Pick<QueueCalls, 'stats'>;
   readonly reads?: { readonly consistency: 'eventual' };
+  /** Leaves out the messages that a restored copy holds back, and is called if there are any. */
+  readonly onHeldBack?: () => void;
 };
 
 /** `readBytes` is what the step has read from the cluster. Those messages may come in a later step. */
@@ -81,14 +83,19 @@ async function* readOneState(
   if (isLost) yield* readOneState(database, topic, notes, attempt + 1);
 }
 
-async function* peek({ kv, reads }: Queues, topic: string): AsyncGenerator<Peeked, void> {
+async function* peek(
+  { kv, reads, onHeldBack }: Queues,
+  topic: string,
+): AsyncGenerator<Peeked, void> {
   const fixed = { topic, limit: pageMessagesMax, storedOnly: true, eventual: reads !== undefined };
   let view = '';
   for (let after: Uint8Array | undefined; ;) {
     const page = await kv.call(queueMethods.Peek, { after, view, ...fixed });
     const hasView = page.view !== '';
     const isLater = after !== undefined && !(hasView && view === page.view);
-    const messages = page.messages.map(({ payload, dueMs, retries, orderingKey }): Message => ({
+    const kept = page.messages.filter(({ isHeldBack }) => !onHeldBack || isHeldBack !== true);
+    if (kept.length < page.messages.length) onHeldBack?.();
+    const messages = kept.map(({ payload, dueMs, retries, orderingKey }): Message => ({
       kind: 'message',
       topic,
       payload,

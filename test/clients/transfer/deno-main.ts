@@ -53,7 +53,7 @@ if (step === 'fill') {
     new TypeError('text', { cause: [1] }),
     buffer(),
     { part: new Uint8Array(buffer(), 2, 3) },
-    { blob: 2, bytes: 5 },
+    { blob: 2, bytes: 5, name: 'a' },
     new (Reflect.get(globalThis, 'Float16Array') as typeof Float32Array)([1.5]),
     ...views.map((View) => [Reflect.construct(View, [buffer()]) as unknown]),
   ];

@@ -48,10 +48,13 @@ test.each([
 ] as const)('%s carries indexes and schedules to a %s', async (format, how) => {
   const [from, to] = [await startSource(), await start()];
   const file = await from.save(format);
-  expect(await to[how](file, { isDryRun: true, mode: 'dryRun' })).toContain('would create');
+  expect(await to[how](file, { isDryRun: true, mode: 'dryRun' })).toMatch(
+    /would create.*\n.*would tick/,
+  );
   expect(await to.items()).toEqual([]);
   expect(await to[how](file)).toBe(
-    'created the index by_email, the index open, the schedule report',
+    'created the index by_email, the index open, the schedule report\n' +
+      'the imported schedules tick; to stop one, run kvorum queue schedule delete NAME',
   );
   expect(await to.definitions()).toEqual(await from.definitions());
   expect(await to.queues.schedules()).toEqual(await from.queues.schedules());

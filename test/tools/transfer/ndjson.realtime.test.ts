@@ -153,7 +153,6 @@ test.each([
   ['{"key":["a"],"value":1', 'the text ends too early'],
   ['{"key":["a"]}', 'has no "value"'],
   ['[1]', 'is not an entry'],
-  ['{"key":["a"],"value":{"blob":2,"bytes":9}}', 'content is not in the source'],
   [typedLine(1, { value: { type: 'string', value: 1 } }), '1 is not a string'],
   [typedLine(1, { value: { type: 'KvU64', value: '-1' } }), 'from 0 to 2^64'],
   [typedLine(1, { value: { type: 'Uint8Array', value: 'a*' } }), 'is not base64'],

@@ -60,8 +60,11 @@ export class SourceDefinitions {
       });
     }
     if (all.length === 0) return;
-    this.#options.notes?.add(
-      `${isDryRun ? 'would create' : 'created'} ${all.map(labelOf).join(', ')}`,
+    const { notes } = this.#options;
+    notes?.add(`${isDryRun ? 'would create' : 'created'} ${all.map(labelOf).join(', ')}`);
+    if (all.every(({ kind }) => kind !== 'schedule')) return;
+    notes?.add(
+      `the imported schedules ${isDryRun ? 'would tick' : 'tick'}; to stop one, run kvorum queue schedule delete NAME`,
     );
   }
 

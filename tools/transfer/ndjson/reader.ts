@@ -9,7 +9,6 @@ import {
   valueFromJson,
 } from '../../../api/tagged-json/index.ts';
 import { deserialize } from '../../../api/values/index.ts';
-import { requireNoDanglingBlob } from '../blobs.ts';
 import { definitionFromJson } from '../definitions.ts';
 import { invalidSource } from '../errors.ts';
 import {
@@ -98,8 +97,7 @@ export function toItem(text: string, line: number, dialect: Dialect): Item | Def
   const expireAt = json['expireAt'] ?? undefined;
   const expireAtMs = expireAt === undefined ? undefined : toMs(expireAt);
   const versionstamp = readVersionstamp(json);
-  const entry: Entry = { kind: 'entry', key, value, versionstamp, expireAtMs, line };
-  return typeof json['rawValue'] === 'string' ? entry : requireNoDanglingBlob(entry);
+  return { kind: 'entry', key, value, versionstamp, expireAtMs, line };
 }
 
 /** Other tools write null, zeros or nothing. */

@@ -12,7 +12,6 @@ import { invariant } from '../../../base/invariant.ts';
 import { decodeKey, type Value } from '../../../api/model/index.ts';
 import { formatNumber } from '../../../api/tagged-json/index.ts';
 import { serialize } from '../../../api/values/index.ts';
-import { readHeader } from '../blobs.ts';
 import { definitionToJson, toBase64 } from '../definitions.ts';
 import {
   asBuffer,
@@ -87,9 +86,7 @@ function valueFields(value: Value, versionstamp: Uint8Array | undefined, notes: 
       'some values have no form in this format: kvorum import reads their field rawValue, but kv-utils and kv-toolbox will refuse those lines',
     );
   }
-  // An ordinary value that resembles a blob's header would be refused as a blob without content.
-  const needsBytes = !isExact || readHeader(value)?.layout === 'uploaded';
-  return needsBytes ? `${text},"rawValue":"${toBase64(value.bytes)}"` : text;
+  return isExact ? text : `${text},"rawValue":"${toBase64(value.bytes)}"`;
 }
 
 /** A time beyond the range of `Date` stays a number. */

@@ -1,6 +1,6 @@
 /** One pass of an import that can be repeated: it compares the whole source with the database, and writes the differences. */
 import { compareBytes } from '../../../base/byte-arrays.ts';
-import { joinBlobs, type Chunk, type Unit } from '../blobs.ts';
+import { joinBlobs, requireWholeBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { recordMessages } from '../import/known-messages.ts';
@@ -99,7 +99,9 @@ class Pass {
     }
     const ifExists = mode === 'verify' ? 'skip' : 'overwrite';
     const definitions = new SourceDefinitions(database, { ifExists, notes });
-    const pages = stamps.watch(this.#selection.read(source, surveyed.cuts, definitions));
+    const selected = this.#selection.read(source, surveyed.cuts, definitions);
+    // Otherwise `pair` would take the chunks of the database's blob for extra entries, before the refusal.
+    const pages = stamps.watch(requireWholeBlobs(selected));
     const held = listEntries(database, prefix);
     try {
       await this.#compare(joinBlobs(pair(pages, held, (extra) => this.#onExtra(extra))));
