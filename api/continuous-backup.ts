@@ -33,4 +33,6 @@ export type ProbeResult = {
   readonly report?: TargetReport | undefined;
   /** The setting that continuous backup had last, while it is off. */
   readonly stopped?: BackupSetting | undefined;
+  /** In place of `stopped`: the setting before a restore below cluster version 7, which may be outdated. */
+  readonly restored?: BackupSetting | undefined;
 };

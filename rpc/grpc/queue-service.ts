@@ -194,7 +194,7 @@ export class QueueService {
       const from = last !== undefined && { from: `${last.key}\0` };
       return {
         slot,
-        hold: request.storedOnly ? undefined : await readHold(view, slot),
+        hold: await readHold(view, slot),
         ...(await readAllMessages(view, { slot, topic }, { ...page, ...from })),
       };
     });
@@ -209,6 +209,7 @@ export class QueueService {
       return Object.assign(toWireMessage({ ...delivery, bytes }, message), {
         retries,
         delivery: bytes,
+        ...(isHeldBack(key, found.hold) && { isHeldBack: true }),
       });
     });
     const { hasMore: more, view } = found;

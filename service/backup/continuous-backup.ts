@@ -216,7 +216,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
     const nodeIds = names.flatMap((each) =>
       each.startsWith(`${id}-`) ? each.slice(id.length + 1) : [],
     );
-    return { nodeIds, report, stopped: this.#deps.stateMachine.stoppedBackup };
+    const { stoppedBackup: stopped, restoredBackup: restored } = this.#deps.stateMachine;
+    return { nodeIds, report, stopped, restored };
   }
 
   async start(
@@ -237,7 +238,8 @@ export class ContinuousBackup implements ContinuousBackupPort {
       if (error instanceof TargetFullError && isCurrent) return undefined;
       throw error;
     });
-    const hadKeys = ((current ?? stateMachine.stoppedBackup)?.recipients.length ?? 0) > 0;
+    const before = current ?? stateMachine.stoppedBackup ?? stateMachine.restoredBackup;
+    const hadKeys = (before?.recipients.length ?? 0) > 0;
     if (needsConsent && (hadKeys || found?.report?.isEncrypted === true)) {
       throw new InvalidRequestError(
         'Earlier backups are encrypted, and these would not be. Give recipients, or set no_encrypt.',

@@ -7,6 +7,7 @@ import { GroupChange } from '../../protos/gen/groups.ts';
 import type { Entry } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { decodeBackupState, encodeStoppedBackup } from './backup/backup-codec.ts';
+import { keyOfKeptSetting } from './backup/backup-record.ts';
 import { decodeDatabase, decodeToken } from './catalog/catalog-record.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { decodeKeyRing, encodeKeyRing, mergeKeyRings } from './catalog/key-ring.ts';
@@ -123,10 +124,12 @@ export class LaterAccess {
       ...this.#narrowRings(writes),
     };
     // An earlier setting may lack the keys, or keep less.
-    if (this.#setting !== undefined)
+    if (this.#setting !== undefined) {
+      const version = new ClusterVersion((key) => this.#engine.get(key)).current;
       writes
         .set(metaBackupKey, undefined)
-        .set(metaStoppedBackupKey, encodeStoppedBackup(this.#setting));
+        .set(keyOfKeptSetting(version), encodeStoppedBackup(this.#setting));
+    }
     const batch = Array.from(writes, ([key, value]): EngineWrite =>
       value === undefined ? { kind: 'delete', key } : { kind: 'put', key, value },
     );

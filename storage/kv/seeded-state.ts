@@ -6,6 +6,7 @@ import type { Membership } from '../../raft/index.ts';
 import type { Engine, EngineWrite } from '../engine/engine.ts';
 import { CorruptionError } from '../errors.ts';
 import { decodeBackupState, encodeStoppedBackup } from './backup/backup-codec.ts';
+import { keyOfKeptSetting } from './backup/backup-record.ts';
 import { CheckedEngine } from './checked-engine.ts';
 import { putLookupMarker } from './lookup-marker.ts';
 import { journalOfSnapshot } from './memtable/apply-journal.ts';
@@ -17,7 +18,6 @@ import {
   metaAppliedKey,
   metaBackupKey,
   metaJumpsKey,
-  metaStoppedBackupKey,
   slotsPrefix,
   snapshotMarkerKey,
   textOfBytes,
@@ -78,14 +78,15 @@ export async function detachState(stored: Engine, options: DetachOptions): Promi
   return index;
 }
 
-/** Keeps the setting at any cluster version: below `stoppedBackup`, apply neither reads nor changes that record. */
+/** Keeps the setting at any cluster version. */
 function stopBackup(engine: Engine): readonly EngineWrite[] {
   const deletion = { kind: 'delete', key: metaBackupKey } as const;
   try {
     const record = engine.get(metaBackupKey);
     if (record === undefined) return [];
     const value = encodeStoppedBackup(decodeBackupState(record).setting);
-    return [deletion, { kind: 'put', key: metaStoppedBackupKey, value }];
+    const version = new ClusterVersion((key) => engine.get(key)).current;
+    return [deletion, { kind: 'put', key: keyOfKeptSetting(version), value }];
   } catch (error) {
     // A damaged setting must not prevent a salvage.
     if (error instanceof CorruptionError) return [deletion];

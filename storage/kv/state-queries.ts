@@ -86,6 +86,11 @@ export abstract class StateQueries {
     return this.state.executor.backup.stopped;
   }
 
+  /** A setting from before a restore, which may not be the last one. */
+  get restoredBackup(): BackupState['setting'] | undefined {
+    return this.state.executor.backup.restored;
+  }
+
   get format(): StateFormat {
     return this.state.engine.format;
   }

@@ -44,6 +44,7 @@ export async function startBackup(
   const { setting, missing } = completeSetting(target, given, {
     running: before,
     stopped: results.get(newest?.nodeId ?? '')?.stopped,
+    restored: results.get(newest?.nodeId ?? '')?.restored,
     // In an upgrade, some nodes see only the cluster's own backups.
     found:
       before?.target === target

@@ -29,6 +29,8 @@ type Earlier = {
   readonly running: BackupStatus | undefined;
   /** The setting before a stop or a restore. */
   readonly stopped: BackupSetting | undefined;
+  /** In place of `stopped`, a setting that may be outdated. Its keys may have been replaced, so they are never used. */
+  readonly restored: BackupSetting | undefined;
   /** Undefined if the running backup uses the target already. */
   readonly found: TargetReport | undefined;
 };
@@ -37,11 +39,11 @@ type Earlier = {
 export function completeSetting(
   target: string,
   given: Given,
-  { running, stopped, found }: Earlier,
+  { running, stopped, restored, found }: Earlier,
 ): { readonly setting: Setting; readonly missing: readonly string[] } {
   const before = running ?? stopped;
-  const everyMs = given.everyMs ?? (before ?? defaults).everyMs;
-  const keepMs = given.keepMs ?? (before ?? defaults).keepMs;
+  const everyMs = given.everyMs ?? (before ?? restored ?? defaults).everyMs;
+  const keepMs = given.keepMs ?? (before ?? restored ?? defaults).keepMs;
   const recipients = given.recipients ?? before?.recipients ?? [];
   const missing: string[] = [];
   // After idle times, retention keeps backups beyond its period. That says nothing against a known setting.
@@ -52,7 +54,10 @@ export function completeSetting(
       'backups in the target were kept for longer, and the older ones would be removed; pass --keep',
     );
   }
-  const wasEncrypted = running?.isEncrypted === true || found?.isEncrypted === true;
+  const wasEncrypted =
+    running?.isEncrypted === true ||
+    found?.isEncrypted === true ||
+    (restored?.recipients.length ?? 0) > 0;
   if (given.recipients === undefined && recipients.length === 0 && wasEncrypted) {
     missing.push(
       'earlier backups are encrypted, and these would not be; pass --encrypt-to or --no-encrypt',

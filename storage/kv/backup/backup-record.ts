@@ -4,7 +4,12 @@ import type { LogIndex } from '../../../base/brand.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BackupState, RecordBackupCommand, SetBackupCommand } from '../model/backup.ts';
-import { metaBackupKey, metaStoppedBackupKey } from '../model/keyspace.ts';
+import {
+  metaBackupKey,
+  metaRestoredBackupKey,
+  metaStoppedBackupKey,
+  type KeyText,
+} from '../model/keyspace.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { decodeBackupState, encodeBackupState, encodeStoppedBackup } from './backup-codec.ts';
 
@@ -32,6 +37,12 @@ export class BackupRecord {
     return record === undefined ? undefined : decodeBackupState(record).setting;
   }
 
+  /** The setting before a restore below cluster version 7, unless a later one is known. It may be outdated. */
+  get restored(): BackupSetting | undefined {
+    const record = (this.state ?? this.stopped) ? undefined : this.#find(metaRestoredBackupKey);
+    return record === undefined ? undefined : decodeBackupState(record).setting;
+  }
+
   set(command: SetBackupCommand, { index }: ApplyPosition, clusterVersion: number): Effects {
     const before = this.state;
     const writes = new Map(this.#store(stateAfter(before, command, index)));
@@ -55,6 +66,16 @@ export class BackupRecord {
     this.#loaded = { state };
     return new Map([[metaBackupKey, state && encodeBackupState(state)]]);
   }
+}
+
+/**
+ * Returns the key under which a restore keeps the setting. Below `stoppedBackup`, a start and a stop leave no record, so
+ * the setting must never pass for the last one: it could bring back a key that the operator has replaced.
+ */
+export function keyOfKeptSetting(clusterVersion: number): KeyText {
+  return clusterVersion >= featureVersions.stoppedBackup
+    ? metaStoppedBackupKey
+    : metaRestoredBackupKey;
 }
 
 /** In the same target the log goes on without a gap. New recipients get a full backup that they can read. */

@@ -95,6 +95,7 @@ export const metaBlobsKey = prefixOf('blobCount');
 /** The setting and progress of continuous backup; absent while it is off. */
 export const metaBackupKey = prefixOf('backup');
 export const metaStoppedBackupKey = `${metaBackupKey}stopped`;
+export const metaRestoredBackupKey = `${metaBackupKey}restored`;
 
 /** The number of indexes ever created; absent if 0. */
 export const metaIndexesKey = prefixOf('newestIndex');

@@ -10,6 +10,9 @@ import {
   readForLoad,
   type Command,
 } from '../../../storage/index.ts';
+import { readDatabase, type Database } from '../../../tools/transfer/database.ts';
+import { KnownMessages, identifyMessages } from '../../../tools/transfer/import/known-messages.ts';
+import { collect } from '../../tools/transfer/fixtures.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 import { idOf } from '../../support/storage/every-record.ts';
 import { atomic } from '../../support/storage/kv-fixture.ts';
@@ -163,4 +166,53 @@ test("a backup of a copy keeps the hold, and a copy of a copy holds the copy's o
   await restore(2, 1, false);
   await restore(3, 1);
   expect([await receive(2), await receive(3)]).toEqual([['own'], []]);
+});
+
+/** The copy as a transfer sees it, without entries. */
+function transferDatabase(schedules: readonly object[]): Database {
+  const { service, kv } = node;
+  const empty = new Uint8Array();
+  const readAt = { versionstamp: empty };
+  const call = async (_: unknown, request: object) => {
+    if (!('topic' in request)) return { indexes: [], record: empty };
+    const asked = { ...wire.PeekRequest.decode(empty), ...request, after: empty, view: undefined };
+    const page = await kv.run(service.peek(asked, ...callOf(1)));
+    return wire.PeekResponse.decode(wire.PeekResponse.encode(page).finish());
+  };
+  return {
+    kv: { call, list: () => [{ entries: [], cursor: '', readAt }], read: () => ({ readAt }) },
+    queues: { stats: () => [], schedules: async () => await Promise.resolve(schedules) },
+    salvage: { database: 'copy1' },
+  } as unknown as Database;
+}
+
+test('an export leaves out what a copy holds back, and names the release', async () => {
+  for (const text of ['first', 'second']) await send(0, text, { orderingKey: 'a' });
+  await restore(1);
+  for (const text of ['own', 'own next']) await send(1, text, { orderingKey: 'b' });
+  const schedules = [
+    { ...schedule, name: 'restored', payload: Buffer.from('restored tick'), isHeldBack: true },
+    { ...schedule, name: 'own' },
+  ];
+  const run = async (listed: readonly object[]) => {
+    const notes = new Set<string>();
+    const items = await collect(readDatabase(transferDatabase(listed), new Uint8Array(), notes));
+    const texts = items.map((item) => String(Buffer.from(Reflect.get(item, 'payload'))));
+    return { items, texts: texts.toSorted(), notes: [...notes] };
+  };
+  const held = await run(schedules);
+  expect(held.texts).toEqual(['own', 'own next', 'tick']);
+  expect(held.notes).toEqual([
+    expect.stringMatching(/schedules .* left out.*kvorum queue release --db copy1/),
+    expect.stringMatching(/messages .* left out.*kvorum queue release --db copy1/),
+  ]);
+
+  // An import of the original's export must not enqueue the held messages a second time.
+  const known = new KnownMessages(transferDatabase([]));
+  await known.sift([{ importId: '' } as never]);
+  await release(1);
+  const released = await run([]);
+  expect([released.texts, released.notes]).toEqual([['first', 'own', 'own next', 'second'], []]);
+  const all = await collect(identifyMessages([released.items] as never));
+  expect((await known.sift(all as never)).messages).toEqual([]);
 });

@@ -243,6 +243,21 @@ test.each([
   },
 );
 
+test('start asks before it uses the keys of a setting that may be outdated', async () => {
+  const client = cluster();
+  const { probe, start } = client.continuousBackup;
+  const restored = { target: '/b', everyMs: 5000, keepMs: 9e9, recipients: ['age1a'] };
+  const report = { warnings: [], keptMs: 0, isEncrypted: false };
+  probe.mockResolvedValue({ nodeIds: names.map(idOf), report, restored });
+  expect((await run('backup start /b', client)).stderr).toContain('pass --encrypt-to');
+  expect(start).not.toHaveBeenCalled();
+  await run('backup start /b --no-encrypt', client);
+  expect(start.mock.calls).toEqual([[{ ...restored, recipients: [], noEncrypt: true }]]);
+  const longer = { ...report, keptMs: 1e10 };
+  probe.mockResolvedValue({ nodeIds: names.map(idOf), report: longer, restored });
+  expect((await run('backup start /b --no-encrypt', client)).stderr).toContain('pass --keep');
+});
+
 test.each([
   ['s3://b/p --every 1h', { everyMs: 3_600_000 }],
   ['s3://b/p --keep 1h', { keepMs: 3_600_000 }],

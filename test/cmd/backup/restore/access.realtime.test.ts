@@ -95,7 +95,7 @@ async function restore(source = join(root, 'backups'), at = point, ...flags: rea
   const result = await runCommand([...args, ...flags], { openClient: () => new FakeClient() });
   if (result.code !== 0) return result;
   const machine = await reopenState(join(data, 'state'), new SystemClock());
-  const { catalog, stoppedBackup: stopped, backup } = machine;
+  const { catalog, restoredBackup: stopped, backup } = machine;
   const found = {
     tokens: catalog
       .tokensAfter('', 100)

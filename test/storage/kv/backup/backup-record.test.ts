@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
@@ -8,6 +9,10 @@ import {
   encodeBackupState,
 } from '../../../../storage/kv/backup/backup-codec.ts';
 import { BackupRecord } from '../../../../storage/kv/backup/backup-record.ts';
+import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
+import { CheckedEngine } from '../../../../storage/kv/checked-engine.ts';
+import { metaAppliedKey } from '../../../../storage/kv/model/keyspace.ts';
+import { detachState, writeState } from '../../../../storage/kv/seeded-state.ts';
 import { progressOf } from '../../../../service/backup/progress.ts';
 
 const count = fc.maxSafeNat();
@@ -112,4 +117,37 @@ test('the record of a stopped backup stays readable', () => {
     ...setting,
     recipients: ['age1a'],
   });
+});
+
+test.each([
+  [6, undefined, setting],
+  [7, setting, undefined],
+])(
+  'a restore at cluster version %i trusts its setting only if a later start would replace it',
+  async (version, stopped, restored) => {
+    const engine = new MemoryEngine();
+    const state = encodeBackupState({ setting, setAt: asLogIndex(1), progress: undefined });
+    const records = [['mbackup', state] as const, ['mversion', String(version)] as const];
+    const mark = { index: 9, term: 1, now: 0, hash: { chain: 0, compared: 0 } } as never;
+    await writeState(engine, { mark, clusterVersion: version }, Readable.from([records]));
+    await detachState(engine, { indexAfter: (last) => last, stopsBackup: true });
+    const checked = new CheckedEngine(engine, metaAppliedKey);
+    const written = new Map<string, string | undefined>();
+    const record = new BackupRecord((key) => (written.has(key) ? written : checked).get(key));
+    const set = (given, clusterVersion) => {
+      const { writes } = record.set({ kind: 'setBackup', setting: given }, at(10), clusterVersion);
+      for (const [key, value] of writes) written.set(key, value);
+    };
+    expect([record.stopped, record.restored]).toEqual([stopped, restored]);
+    const later = { ...setting, recipients: ['age1new'] };
+    for (const given of [later, undefined]) set(given, version);
+    expect(record.stopped).toEqual(version === 7 ? later : undefined);
+    for (const given of [later, undefined]) set(given, 7);
+    expect([record.stopped, record.restored]).toEqual([later, undefined]);
+  },
+);
+
+test('the record of a restored setting stays readable', () => {
+  const golden = new Map([['mbackuprestored', 'ChEKAi9hEOgHGNAPIgVhZ2UxYRAA']]);
+  expect(new BackupRecord((key) => golden.get(key)).restored?.recipients).toEqual(['age1a']);
 });

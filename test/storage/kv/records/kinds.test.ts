@@ -197,7 +197,7 @@ async function checkRestore(): Promise<void> {
     stopsBackup: true,
   });
   const restored = await scan(await DrivenMachine.open(directory));
-  expect(keysOf(restored)).toEqual(keysOf(except(filled, 'mbackup s'), 'mbackupstopped'));
+  expect(keysOf(restored)).toEqual(keysOf(except(filled, 'mbackup s'), 'mbackuprestored'));
   const changed = keysOf(where(filled, (key) => restored.get(key) !== filled.get(key)));
   expect(prefixesOf(changed)).toEqual(['mbackup', 'mjumps', 'mnext', 'mself', 's', 's', 's']);
   expect(changed.filter((key) => kindOf(key)?.restore === 'keep')).toEqual([]);
