@@ -212,7 +212,7 @@ export {
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
 export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
 export { hasDenoForms } from './kv/schedule/deno-forms.ts';
-export { isHeldBack, readHold, type Hold } from './kv/queue/hold-record.ts';
+export { emptyHold, isHeldBack, readHold, type Hold } from './kv/queue/hold-record.ts';
 export { encodeSchedule, readSchedules, type StoredSchedule } from './kv/queue/schedule-record.ts';
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';
 export type { ListEncoding } from './kv/read/list-page.ts';

@@ -12,7 +12,7 @@ import {
 } from '../common/database-names.ts';
 import { UsageError } from '../common/errors.ts';
 import { noteHold } from '../common/held-jobs.ts';
-import { keepDefinitions, previewKept } from '../common/kept-definitions.ts';
+import { previewKept, replaceKeeping } from '../common/kept-definitions.ts';
 import { followMove, warnOfTarget } from '../group/moves.ts';
 
 export async function createDatabase(
@@ -105,10 +105,11 @@ export async function replaceDatabase(
     await client.groups.move(copy.id, group);
     await followMove(context, copy, group);
   }
-  const kept = await keepDefinitions(context, name, copy.name);
   const keptId = uuidFrom(randomBytes(16));
-  onSending('catalog');
-  await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+  const kept = await replaceKeeping(context, { name, copy: copy.name }, async () => {
+    onSending('catalog');
+    await client.catalog.replaceDatabase({ id, copyId: copy.id, keptId, keptName });
+  });
   await output.printResult(`replaced ${name} with ${copy.name}; its old data is in ${keptName}`, {
     ok: true,
     name,

@@ -1,11 +1,14 @@
 /** Gives a copy the indexes and schedules of the database that it is to replace. Running programs do not declare them again. */
 import { featureVersions, identityOfIndex, type IndexDefinition } from '../../api/model/index.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import { IndexCalls, KvorumCallError } from '../../client/core/index.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Context } from './context.ts';
 import { CommandError } from './errors.ts';
 import { findStatus } from './find-status.ts';
 
+type Client = ReturnType<Context['client']['forDatabase']>;
+type Named = { readonly name: string };
 type Index = IndexDefinition & { readonly state: string };
 
 type Schedule = Readonly<Record<'name' | 'cron' | 'timeZone' | 'topic', string>> & {
@@ -39,23 +42,75 @@ export async function previewKept(
   return namesOf(lacking);
 }
 
-/** Call just before the replacement, because the schedules then tick in both databases. */
-export async function keepDefinitions(context: Context, name: string, copy: string): Promise<Kept> {
+/** Gives the copy the definitions, and calls `replace`. If nothing is replaced, the copy gets its own definitions back. */
+export async function replaceKeeping(
+  context: Context,
+  { name, copy }: Readonly<Record<'name' | 'copy', string>>,
+  replace: () => Promise<unknown>,
+): Promise<Kept> {
   const own = await readDefinitions(context, copy);
   const lacking = await findLacking(context, name, own);
   for (const line of describe(name, lacking)) context.output.note(`keeping ${line}`);
-  const client = context.client.forDatabase(copy);
+  let isSent = false;
+  try {
+    await define(context.client.forDatabase(copy), own, lacking, name);
+    isSent = true;
+    await replace();
+    return namesOf(lacking);
+  } catch (error) {
+    // A replacement that is still under way would take the copy's own definitions into the database.
+    const mayBeReplaced =
+      isSent && !(error instanceof KvorumCallError && error.outcome === 'not-applied');
+    const isPutBack =
+      !mayBeReplaced &&
+      (await putBack(context, copy, own, lacking).then(() => true, ignoreFailure));
+    if (isPutBack !== true)
+      for (const line of describe(name, lacking))
+        context.io.writeError(`warning: if ${copy} still exists, it may have been given ${line}\n`);
+    throw error;
+  }
+}
+
+/** The schedules come last, because they then tick in both databases. */
+async function define(
+  client: Client,
+  present: Definitions,
+  { indexes, schedules }: Definitions,
+  database: string,
+): Promise<void> {
   const calls = new IndexCalls(client);
-  for (const index of lacking.indexes) {
-    const other = own.indexes.find((each) => each.name === index.name);
+  for (const index of indexes) {
+    const other = present.indexes.find((each) => each.name === index.name);
     if (other !== undefined && identityOfIndex(other) !== identityOfIndex(index))
       await calls.drop(index.name);
-    await calls.create(index).catch(explainConflict(name, index));
+    await calls.create(index).catch(explainConflict(database, index));
   }
-  for (const index of lacking.indexes)
-    await calls.untilReady(index.name).catch(explainConflict(name, index));
-  for (const schedule of lacking.schedules) await client.queues.setSchedule(schedule);
-  return namesOf(lacking);
+  for (const index of indexes)
+    await calls.untilReady(index.name).catch(explainConflict(database, index));
+  for (const schedule of schedules) await client.queues.setSchedule(schedule);
+}
+
+/** Touches only the names in `given`. */
+async function putBack(
+  context: Context,
+  copy: string,
+  own: Definitions,
+  given: Definitions,
+): Promise<void> {
+  if (given.indexes.length + given.schedules.length === 0) return;
+  const client = context.client.forDatabase(copy);
+  for (const { name } of given.schedules.filter((each) => !isIn(own.schedules, each)))
+    await client.queues.deleteSchedule(name);
+  for (const { name } of given.indexes.filter((each) => !isIn(own.indexes, each)))
+    await new IndexCalls(client).drop(name);
+  for (const schedule of own.schedules.filter((each) => isIn(given.schedules, each)))
+    await client.queues.setSchedule(schedule);
+  const indexes = own.indexes.filter((each) => isIn(given.indexes, each));
+  await define(client, await readDefinitions(context, copy), { indexes, schedules: [] }, copy);
+}
+
+function isIn(items: readonly Named[], { name }: Named): boolean {
+  return items.some((each) => each.name === name);
 }
 
 function explainConflict(database: string, { name }: Index): (error: unknown) => never {

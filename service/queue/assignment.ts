@@ -74,10 +74,11 @@ export class Assignment {
     this.#paused.clear();
   }
 
-  /** A hold ends with a release, a replacement, a move or a drop. */
+  /** A hold ends with a release, a replacement, a move or a drop. A replacement may also narrow a hold. */
   #reopenReleased(): void {
     for (const queue of this.#heldBack) {
-      if (this.#deps.state.holdOf(queue.slot) !== undefined) continue;
+      const hold = this.#deps.state.holdOf(queue.slot);
+      if (hold !== undefined && hold.stamp === queue.feed.heldStamp) continue;
       this.#heldBack.delete(queue);
       queue.feed = queue.feed.reopen();
       this.#serveSoon(queue);

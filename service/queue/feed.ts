@@ -169,6 +169,11 @@ export class QueueFeed {
     this.#isDrained = false;
   }
 
+  /** The stamp of the hold by which this feed passes over messages. */
+  get heldStamp(): number | undefined {
+    return this.#hold === 'unread' ? undefined : this.#hold?.stamp;
+  }
+
   async #read(): Promise<void> {
     const { openView, onFailure, onReady } = this.#deps;
     const changed: QueueChange[] = [];

@@ -1,9 +1,10 @@
 /** What a restored copy and a replacement do with jobs, indexes and schedules, through the command. */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { SystemClock } from '../../base/system.ts';
-import { ClusterClient } from '../../client/core/index.ts';
+import { notApplied } from '../../client/core/errors.ts';
+import { CatalogClient, ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
 import { runCommand } from '../cmd/run-command.ts';
 import { TestCluster } from '../support/cluster/cluster-process.ts';
@@ -107,4 +108,65 @@ test('a replacement keeps the indexes and schedules, or replaces nothing', async
   await expect(kv.set(['users', 'bob'], { email: 'a@b.c' })).rejects.toThrow('by_email');
   expect(await kvorum('index list --db users')).toContain('flat');
   expect(await kvorum('queue schedule list --db users --output json')).toBe(schedules);
+});
+
+test.for(['', ' --no-queues'])('a copy without jobs stays a copy: --as%s', async (flag) => {
+  const [live, copy] = ['live', 'stage'].map((name) => name + flag.length);
+  await kvorum(`db create ${live}`);
+  if (flag !== '') await kvorum(`queue send 0 --db ${live}`);
+  expect(await kvorum(`backup restore ${await save(live)} --as ${copy}${flag}`)).not.toMatch(
+    /hold/,
+  );
+  expect((await attempt('doctor')).stdout).not.toContain(`${copy} is a restored copy`);
+  const receive = async () => {
+    const jobs = (await open(copy)).queue('mail');
+    const messages = await jobs.receiveMany({ limit: 9, waitMs: 10_000, leaseMs: 600_000 });
+    for (const message of messages) await message.accept();
+    return messages.map(({ value }) => value);
+  };
+
+  // Its own jobs come back from its own backup, directly or by way of another copy.
+  await kvorum(`queue send 1 --db ${copy} --topic mail`);
+  await kvorum(`queue schedule set own @yearly 1 --db ${copy}`);
+  const own = await save(copy);
+  expect(await kvorum(`backup restore ${own} --replace ${copy}`)).not.toContain('holds back');
+  expect(await receive()).toEqual([1]);
+  expect(await kvorum(`backup restore ${own} --as ${copy}-rescue`)).toContain('holds back');
+  expect(await kvorum(`db replace ${copy} --with ${copy}-rescue`)).not.toContain('holds back');
+  expect(await receive()).toEqual([1]);
+  await kvorum(`backup restore ${own} --replace ${copy}${flag}`);
+
+  await kvorum(`queue send 2 --db ${live} --topic mail`);
+  const refresh = `backup restore ${await save(live)} --db ${live} --replace ${copy}`;
+  expect(await kvorum(refresh)).toContain('holds back the restored messages');
+  await kvorum(`queue send 3 --db ${copy} --topic mail`);
+  expect(await receive()).toEqual([3]);
+});
+
+test("a failed replacement leaves the copy's indexes and schedules as they were", async () => {
+  for (const name of ['crm', 'draft']) await kvorum(`db create ${name}`);
+  const [live, copy] = [await open('crm'), await open('draft')];
+  for (const name of ['ada', 'eve']) await copy.set(['users', name], { age: 1, name });
+  await live.createIndex('added', { on: ['users'], fields: ['name'] });
+  await live.createIndex('by_age', { on: ['users'], fields: ['age'], unique: true });
+  await copy.createIndex('by_age', { on: ['users'], fields: ['age', 'name'], unique: true });
+  await live.schedule('billing', '@monthly', 'live');
+  await live.schedule('cleanup', '@monthly', 'live');
+  await copy.schedule('billing', '@yearly', 'own');
+  const definitions = async () => [
+    (await copy.indexes()).map(({ name, fields, unique, state }) => [name, fields, unique, state]),
+    await kvorum('queue schedule list --db draft --output json'),
+  ];
+  const before = await definitions();
+  expect((await attempt('db replace crm --with draft')).stderr).toContain('was not replaced');
+  expect(await definitions()).toEqual(before);
+
+  // Here the last step fails.
+  await copy.delete(['users', 'eve']);
+  const refusal = vi
+    .spyOn(CatalogClient.prototype, 'replaceDatabase')
+    .mockRejectedValue(notApplied('UNREACHABLE', 'no leader', ''));
+  onTestFinished(() => refusal.mockRestore());
+  expect((await attempt('db replace crm --with draft')).stderr).toContain('no leader');
+  expect(await definitions()).toEqual(before);
 });

@@ -57,7 +57,7 @@ const script = `
   issuer list --db $DB ? UPGRADE_REQUIRED
   issuer remove id-$DB --db $DB --yes ? UPGRADE_REQUIRED
   export $DIR/$DB.ndjson --db $GROUP-data --prefix users/
-  import $DIR/$DB.ndjson --db $DB
+  import $DIR/$DB.ndjson --db $DB ? UPGRADE_REQUIRED
   index create plain --on users/ --field email --db $DB
   index create live --on users/ --field email --depth 1 --db $DB ? UPGRADE_REQUIRED
   index create led --on users/ --field email --leading-parts 1 --db $DB ? UPGRADE_REQUIRED
@@ -83,7 +83,7 @@ const script = `
   backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept ? UPGRADE_REQUIRED
   backup restore $DIR/$DB.kvbackup --db $GROUP-data --replace $DB ? UPGRADE_REQUIRED
   db create $DB-plain --group $OTHER
-  import $DIR/$DB.ndjson --db $DB-plain
+  import $DIR/$GROUP-plain.ndjson --db $DB-plain
   db move $DB-plain --to $GROUP
   db replace $DB --with $DB-plain --keep-as $DB-last --yes
   db drop $DB-last --yes
@@ -101,7 +101,7 @@ const membership = `
   cluster remove n2 --group $GROUP --yes`;
 
 const ending = `
-  backup stop
+  backup stop --wait $WAIT
   backup verify $DIR/backups --replay`;
 
 const linesOf = (text) => text.trim().split(/\n\s*/);
@@ -151,6 +151,19 @@ async function fill(cluster, group, version) {
   }
   expect(await post(cluster.node(group), token, 'increment/visits')).toBeUndefined();
   return token;
+}
+
+/** Writes the users without their index, which a group of an older release may be unable to take. */
+function writePlainExport(directory, group) {
+  const lines = [1, 2, 3].map((n) => {
+    const key = [
+      { type: 'string', value: 'users' },
+      { type: 'number', value: n },
+    ];
+    const email = { type: 'string', value: `${n}@${group}.example` };
+    return `${JSON.stringify({ key, value: { type: 'object', value: { email } } })}\n`;
+  });
+  writeFileSync(join(directory, `${group}-plain.ndjson`), lines.join(''));
 }
 
 /** Returns the error, if any. Each request stores its result. */
@@ -220,7 +233,7 @@ async function restoreTooEarly(cluster, program, DIR) {
 }
 
 /** Restores each group from its continuous backup, and compares every database. */
-async function checkBackups(cluster, DIR) {
+async function checkBackups(cluster, DIR, olderVersion) {
   const databases = await cluster.client().catalog.databases();
   for (const group of groups) {
     const { endpoint } = cluster.node(group);
@@ -234,7 +247,8 @@ async function checkBackups(cluster, DIR) {
         undefined,
     );
   }
-  await run(cluster.node('g2'), ending, { DIR });
+  // A node before release 0.6.0 cannot tell what it has shipped, so a stop that waits is refused.
+  await run(cluster.node('g2'), ending, { DIR, WAIT: olderVersion >= 6 ? '30s' : '0' });
   for (const group of groups) {
     await using restored = await TestCluster.prepare(1);
     const node = restored.node('n1');
@@ -289,6 +303,7 @@ test.for([
   for (const group of groups) {
     await awaitVersion(cluster, group, versions[group]);
     tokens[group] = await fill(cluster, group, versions[group]);
+    writePlainExport(DIR, group);
     contents[group] = await contentOf(cluster.node(group), `${group}-data`);
   }
   if (between !== undefined) await restoreTooEarly(cluster, between, DIR);
@@ -343,8 +358,10 @@ test.for([
     for (const entry of groups) {
       const DB = `${GROUP}-via-${entry}`;
       await run(cluster.node(entry), script, { ...variables, DB });
-      expect((await contentOf(cluster.node(entry), DB)).entries).toEqual(
-        contents[GROUP].entries.slice(0, 3),
+      // The database keeps the index that the import gave it. An older release may have refused the index.
+      const count = versions[older] >= 6 ? Infinity : 3;
+      expect((await contentOf(cluster.node(entry), DB)).entries.slice(0, count)).toEqual(
+        contents[GROUP].entries.filter(([[first]]) => first !== 'visits').slice(0, count),
       );
     }
   }
@@ -353,7 +370,7 @@ test.for([
     expect(await contentOf(cluster.node(group), `${group}-data`)).toEqual(contents[group]);
     await awaitVersion(cluster, group, versions[group]);
   }
-  await checkBackups(cluster, DIR);
+  await checkBackups(cluster, DIR, versions[older]);
   expect(cluster.logs()).not.toMatch(/damaged|fatal/);
   await restart(cluster, older);
   for (const group of groups) await awaitVersion(cluster, group, latestClusterVersion);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../storage/index.ts';
 import { featuresToMove } from '../../storage/kv/load/load-version.ts';
+import { decodeHold, encodeHold } from '../../storage/kv/queue/hold-record.ts';
 import { isValidRecord } from '../../storage/kv/validation/record-checks.ts';
 import { DrivenMachine, term } from '../support/storage/driven-machine.ts';
 import { storeOf } from '../support/storage/every-record.ts';
@@ -28,4 +29,11 @@ test('a hold of cluster version 7 is stored, read and released as it was written
   expect([isValidRecord(key, record), featuresToMove(key, record)]).toEqual([true, ['heldCopies']]);
   expect(replay(release)).toBe(7);
   expect((await storeOf(driven)).has(key)).toBe(false);
+});
+
+test('a hold with an origin is read as it was written', () => {
+  const record = '42 YQ Yg,c2hvcA,7 YQ';
+  const origin = { name: 'shop', stamp: 7, schedules: ['a'] };
+  expect(decodeHold(record)).toEqual({ stamp: 42, schedules: ['a', 'b'], origin });
+  expect(encodeHold(decodeHold(record))).toBe(record);
 });

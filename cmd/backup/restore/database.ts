@@ -26,7 +26,7 @@ import {
 } from '../../../storage/index.ts';
 import { adviceAfterReplacement } from '../../common/database-names.ts';
 import { noteHold } from '../../common/held-jobs.ts';
-import { IndexBuildError, keepDefinitions, previewKept } from '../../common/kept-definitions.ts';
+import { IndexBuildError, previewKept, replaceKeeping } from '../../common/kept-definitions.ts';
 import type { Definitions, Kept } from '../../common/kept-definitions.ts';
 import type { BackupContext } from '../context.ts';
 import { ByteProgress } from '../progress.ts';
@@ -299,9 +299,11 @@ async function replaceWith(
   try {
     const present = (await client.catalog.databases()).find(({ id }) => id === ids.id)?.group;
     await moveCopy(copy, plan, plan.isLost ? plan.group : (present ?? 'g1'), context);
-    const kept = plan.isLost ? {} : await keepDefinitions(context, name, copy.name);
-    await client.catalog.replaceDatabase({ copyId: copy.id, ...ids });
-    return kept;
+    const replace = async (): Promise<void> =>
+      await client.catalog.replaceDatabase({ copyId: copy.id, ...ids });
+    if (!plan.isLost) return await replaceKeeping(context, { name, copy: copy.name }, replace);
+    await replace();
+    return {};
   } catch (error) {
     // This copy has no hold, so its schedules would go on ticking.
     const isDropped =

@@ -1,5 +1,5 @@
 /** Where a restore of one database loads its data (Z-19). Everything but the move fails before anything is written. */
-import { versionFor } from '../../../api/model/index.ts';
+import { featureVersions, versionFor } from '../../../api/model/index.ts';
 import { UpgradeRequiredError, type NodeStatus } from '../../../api/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import type { ClusterClient } from '../../../client/core/index.ts';
@@ -49,7 +49,7 @@ export async function planLoad(
   const plan = await catalog.planRestore(needs).catch((error: unknown) => {
     throw isOutsideRegion(error) ? new UsageError(error.message) : error;
   });
-  if (plan !== undefined) return plan;
+  if (plan !== undefined) return await limitToEndpoint(context, plan);
   const replaced = replaces && live;
   const regions = force ? [] : [region, replaced?.region ?? ''].filter((each) => each !== '');
   const group = replaced?.group ?? to ?? 'g1';
@@ -67,6 +67,14 @@ export async function planLoad(
       `the endpoint runs an older release, and passes on only what cluster version ${passing} has, which excludes stored results; to restore everything, use a node of g1`,
     );
   return { group, region: replaced?.region ?? '', isDirect: false, isLost: false, clusterVersion };
+}
+
+/** A node of release 0.6.0 passes on the plan of a newer group, but refuses the record of a hold. */
+async function limitToEndpoint(context: BackupContext, plan: LoadPlan): Promise<LoadPlan> {
+  const needed = featureVersions.heldCopies;
+  if (plan.clusterVersion < needed) return plan;
+  const { clusterVersion = 1 } = await findStatus(context);
+  return clusterVersion < needed ? { ...plan, clusterVersion: needed - 1 } : plan;
 }
 
 function isOutsideRegion(error: unknown): error is Error {

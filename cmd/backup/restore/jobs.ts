@@ -2,7 +2,7 @@
 import { featureVersions } from '../../../api/model/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import { longCountOf } from '../../../base/format.ts';
-import type { Hold, QueuedJobs } from '../../../storage/index.ts';
+import { emptyHold, type Hold, type QueuedJobs } from '../../../storage/index.ts';
 import { CommandError } from '../../common/errors.ts';
 import { describeHold, hasHold } from '../../common/held-jobs.ts';
 import { exitCodes } from '../../exit-codes.ts';
@@ -17,15 +17,19 @@ export async function chooseHold(
   { name, from, replaces, withQueues }: DatabaseTarget & { readonly from: string },
   { clusterVersion, isLost }: LoadPlan,
 ): Promise<Hold | undefined> {
-  if (!withQueues || isEmpty(jobs) || from === (replaces?.name ?? name)) return undefined;
+  // A backup's queue records include its hold, so only a replacement without them could unmark a copy.
+  if (from === (replaces?.name ?? name) && (withQueues || replaces === undefined)) return undefined;
+  const { stamp, schedules } = jobs.ownHold;
+  const hold = withQueues ? { ...jobs.hold, origin: { name: from, stamp, schedules } } : emptyHold;
   const canHold = clusterVersion >= featureVersions.heldCopies;
   if (replaces !== undefined) {
-    if (!canHold || isLost) return undefined;
+    if (isLost) return undefined;
     // If the database cannot be read, the swap decides: it keeps the hold only in a copy.
     const isCopy = await hasHold(client.forDatabase(replaces.name)).catch(ignoreFailure);
-    return isCopy === false ? undefined : jobs.hold;
+    if (!(isCopy ?? canHold)) return undefined;
   }
-  if (canHold) return jobs.hold;
+  if (canHold) return hold;
+  if (!withQueues || isEmpty(jobs)) return undefined;
   throw new CommandError(
     `the copy would run the jobs of "${from}" again: it has ${countsOf(jobs)}, which the cluster can hold back only from cluster version ${featureVersions.heldCopies}, and it is at ${clusterVersion}. Finish the upgrade, or leave these jobs out with --no-queues`,
     { exitCode: exitCodes.otherError, code: 'UPGRADE_REQUIRED' },
@@ -43,7 +47,7 @@ export function describeJobs(
     const json = { messages: 0, schedules: 0, leftOut: counts };
     return { line: isEmpty(jobs) ? undefined : line, json };
   }
-  if (hold === undefined || replaces !== undefined)
+  if (hold === undefined || replaces !== undefined || isEmpty(jobs))
     return { line: isEmpty(jobs) ? undefined : `with ${countsOf(jobs)}`, json: counts };
   const held = { topics: jobs.topics, schedules: hold.schedules };
   const line = `with ${countsOf(jobs)}\n${describeHold(name, held, isDryRun)}`;

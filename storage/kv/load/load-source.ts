@@ -20,7 +20,7 @@ import {
 import { pagesOf } from '../scan/range-scan.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { ByKind } from '../records/kinds.ts';
-import { encodeHold, holdKey, type Hold } from '../queue/hold-record.ts';
+import { emptyHold, encodeHold, holdKey, readHold, type Hold } from '../queue/hold-record.ts';
 import { commitIndexOf, decodeQueueKey, isHeldKey, isMessageKey } from '../queue/queue-keys.ts';
 import { readSchedules, withoutPause } from '../queue/schedule-record.ts';
 import { inheritResults } from '../results/inherited.ts';
@@ -147,6 +147,8 @@ export type QueuedJobs = {
   readonly topics: readonly string[];
   /** Covers all the messages and schedules. */
   readonly hold: Hold;
+  /** The hold that the database has itself, or the empty one. */
+  readonly ownHold: Hold;
 };
 
 /** Counts the records themselves, because the summaries of queues lack the messages that release 0.1.0 stored. */
@@ -168,7 +170,8 @@ export async function findQueuedJobs(
       }
     }
     const schedules = (await readSchedules(view, slot)).map(({ name }) => name);
-    return { messages, topics: [...topics], hold: { stamp, schedules } };
+    const ownHold = (await readHold(view, slot)) ?? emptyHold;
+    return { messages, topics: [...topics], hold: { stamp, schedules }, ownHold };
   } finally {
     view.close();
   }
@@ -196,8 +199,7 @@ async function* readEntries({ view, database, indexes }: Source): AsyncGenerator
 }
 
 async function* readQueues({ view, slot, withQueues, hold }: Source): AsyncGenerator<LoadPart> {
-  if (!withQueues) return;
-  for await (const page of queuePages(view, slot)) {
+  for await (const page of withQueues ? queuePages(view, slot) : []) {
     const chunk = encodeRecords(
       page.map(({ key, record }) => [
         queuesPrefix(firstSlot) + key.slice(queuesPrefixBytes),

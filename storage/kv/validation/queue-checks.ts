@@ -51,7 +51,10 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
   if (isLinkKey(key)) return Object.values(decodeLink(record)).every((place) => isNeighbor(place));
   const slot = slotAt(key, 1);
   if (key === scheduleCountKey(slot)) return /^\d{1,3}(?: paused)?$/.test(record);
-  if (isHoldKey(key)) return decodeHold(record).schedules.length <= schedulesMax;
+  if (isHoldKey(key)) {
+    const { schedules, origin } = decodeHold(record);
+    return Math.max(schedules.length, origin?.schedules.length ?? 0) <= schedulesMax;
+  }
   if (isScheduleKey(key)) return isSchedule(key, record);
   const target = findTimerTarget(key);
   const queue = target?.queue ?? { slot, topic: key.slice(queuesPrefixBytes + 1) };

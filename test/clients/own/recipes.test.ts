@@ -317,7 +317,12 @@ test("a preview's token opens a separate copy, until that is dropped", async () 
     token: run(copy).trim().split('\n').at(-1) ?? '',
   });
   expect(await findUser(preview, 'ada@example.com')).toMatchObject({ id: 1 });
-  expect(await preview.queue('webhooks').length()).toBe(0);
+  await notify(preview, 'tested');
+  expect(await preview.queue('webhooks').length()).toBe(2);
+  const jobs = await preview.queue('webhooks').receiveMany({ limit: 2, waitMs: 10_000 });
+  expect(jobs.map(({ value }) => JSON.stringify(value))).toEqual([
+    expect.stringContaining('tested'),
+  ]);
   expect(await shop.queue('webhooks').length()).toBe(1);
   await preview.delete(['users', 1]);
   run(drop);

@@ -41,7 +41,8 @@ async function apply(command: Command): Promise<void> {
 /** The copy gets the number `copy`. Without `isHeld`, the load has whatever hold the source has. */
 async function restore(copy: number, from = 0, isHeld = true): Promise<void> {
   const { machine, run } = node.kv;
-  const { hold } = await run(findQueuedJobs(machine, from));
+  const jobs = await run(findQueuedJobs(machine, from));
+  const hold = { ...jobs.hold, origin: { ...jobs.ownHold, name: `copy${from}` } };
   const parts = await run(Array.fromAsync(readForLoad(machine, from, isHeld ? { hold } : {})));
   const actions = [
     { kind: 'begin', name: `copy${copy}` } as const,
@@ -74,6 +75,8 @@ async function ticks(): Promise<string[]> {
   return [...new Set(await receive(1))].toSorted();
 }
 
+const set = (database: number, name: string, payload = name) =>
+  apply({ kind: 'setSchedule', database, name, ...schedule, payload: Buffer.from(payload) });
 const release = async (database: number) =>
   await node.kv.run(node.service.release().run(...callOf(database)));
 const replace = async (database: number, copy: number) =>
@@ -134,8 +137,6 @@ test('a poll does not scan the restored messages again', async () => {
 });
 
 test('a restored schedule skips its ticks, even if a program declares it again', async () => {
-  const set = (database: number, name: string, payload = name) =>
-    apply({ kind: 'setSchedule', database, name, ...schedule, payload: Buffer.from(payload) });
   for (const name of ['billing', 'deleted']) await set(0, name);
   await restore(1);
   await set(1, 'billing', 'changed');
@@ -157,6 +158,18 @@ test('a replacement releases the jobs, unless it replaces a copy', async () => {
   expect(await receive(2)).toEqual([]);
   await apply({ kind: 'replaceDatabase', id: '', copyId: idOf(2), keptId: idOf(8), keptName: 'a' });
   expect(await receive(0)).toEqual(['job']);
+});
+
+test("a copy that gets its own data back runs its own jobs, and still holds the original's", async () => {
+  await node.enqueue(['job']);
+  await set(0, 'billing');
+  await restore(1);
+  await send(1, 'own');
+  await set(1, 'own tick');
+  await restore(2, 1);
+  expect(await receive(2)).toEqual([]);
+  await replace(1, 2);
+  expect(await ticks()).toEqual(['own', 'own tick']);
 });
 
 test("a backup of a copy keeps the hold, and a copy of a copy holds the copy's own jobs too", async () => {

@@ -26,4 +26,11 @@ export const copyMutants: readonly SimMutant[] = [
     find: `endHold(kept, state).size > 0`,
     replace: `false`,
   },
+  {
+    ...copying,
+    rule: 'N-11: a copy takes the data of another database for its own',
+    file: 'storage/kv/schedule/holds',
+    find: `origin.name !== catalog.find(database)?.name`,
+    replace: `false`,
+  },
 ];

@@ -62,20 +62,21 @@ export class CopyUser implements User {
   }
 
   async #useCopy(copyId: string, otherId: string, keptId: string): Promise<void> {
-    let database = await this.#restore(copyId);
+    const ending = pick(this.#random, ['release', 'replace', 'replace a copy', 'return']);
+    let database = await this.#restore(copyId, ending === 'return' ? nameOf(otherId) : undefined);
     if (database === undefined) return;
     await this.#sendOwn(database);
     await this.#receive(database, own);
     await this.#deps.cluster.scheduler.sleep(between(this.#random, 0, 1500));
-    const ending = pick(this.#random, ['release', 'replace', 'replace a copy']);
     if (ending !== 'release') {
       database = ending === 'replace' ? await this.#create(otherId) : await this.#restore(otherId);
       if (database === undefined) return;
+      if (ending === 'return') this.#deps.oracle.holds.origins.add(database);
       const replacement = { id: otherId, copyId, keptId, keptName: nameOf(keptId) };
       await this.#until(async () => await this.#client.replaceDatabase(replacement));
     }
     const target = database;
-    if (ending !== 'replace') {
+    if (ending === 'release' || ending === 'replace a copy') {
       await this.#sendOwn(target);
       await this.#receive(target, own);
       await this.#until(async () => void (await this.#call(target, queueMethods.Release, {})));
@@ -90,11 +91,11 @@ export class CopyUser implements User {
   }
 
   /** Below cluster version 7, the step with the hold is refused until the upgrade. Returns undefined if the load ends early. */
-  async #restore(id: string): Promise<number | undefined> {
+  async #restore(id: string, origin = 'original'): Promise<number | undefined> {
     const { catalog, model } = this.#deps.oracle;
     const actions: readonly LoadAction[] = [
       { kind: 'begin', name: nameOf(id) },
-      { kind: 'records', chunk: encodeRecords(recordsAt(Math.floor(model.now))) },
+      { kind: 'records', chunk: encodeRecords(recordsAt(Math.floor(model.now), origin)) },
       { kind: 'publish' },
     ];
     for (const [step, action] of actions.entries()) {
@@ -183,7 +184,7 @@ function encode(text: string): string {
 }
 
 /** The queue records of a backup and their hold, as docs/internals/formats.md specifies them. */
-function recordsAt(nowMs: number): (readonly [string, string])[] {
+function recordsAt(nowMs: number, origin: string): (readonly [string, string])[] {
   const base = 'q\0\0\0\0';
   const place = '\0'.repeat(15) + String.fromCharCode(restoredStamp) + '\0'.repeat(4);
   const message = `0 ${'1,'.repeat(9)}1 - ${encode(restored)}`;
@@ -193,6 +194,6 @@ function recordsAt(nowMs: number): (readonly [string, string])[] {
     [`${base}\x02jobs`, '1 0 0 0'],
     [`${base}\x10billing`, `${nowMs} 0 ${timing} ${message}`],
     [`${base}\x11`, '1'],
-    [`${base}\x12`, `${restoredStamp} ${encode('billing')}`],
+    [`${base}\x12`, `${restoredStamp} ${encode('billing')},${encode(origin)},0`],
   ];
 }

@@ -1,6 +1,6 @@
 /**
  * Reference model of the holds of restored copies (N-11). A copy is held from its load until the entry that releases
- * it, or that gives its data to a database that is no held copy. It knows the copies by their slots.
+ * it, or that gives its data to a database that is no held copy or is its origin. It knows the copies by their slots.
  */
 import type { Command } from '../../../storage/index.ts';
 import type { CatalogModel, Swap } from '../oracle/model/catalog-model.ts';
@@ -14,6 +14,8 @@ export class HoldModel {
   readonly #findings: Findings;
   /** By slot: the index of the release, or Infinity. */
   readonly #releasedAt = new Map<number, number>();
+  /** The databases that are named as the origin of the copy that replaces them. */
+  readonly origins = new Set<number>();
 
   constructor(catalog: CatalogModel, findings: Findings) {
     this.#catalog = catalog;
@@ -30,7 +32,7 @@ export class HoldModel {
 
   /** Call when the slots have moved. */
   onReplaced({ target, kept }: Swap, index: number): void {
-    if (!this.isHeldAt(this.#catalog.slotOf(kept), index))
+    if (this.origins.has(target) || !this.isHeldAt(this.#catalog.slotOf(kept), index))
       this.#release(this.#catalog.slotOf(target), index);
   }
 

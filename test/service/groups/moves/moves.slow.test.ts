@@ -17,19 +17,28 @@ const set = (database, name, byte = 1) =>
 const stampOf = ({ versionstamp }) => Buffer.from(versionstamp).toString('hex');
 const stateOf = (group, database) => group.directory.ownershipOf(database).state;
 
+const message = {
+  payload: Uint8Array.of(1),
+  topic: '',
+  backoffMs: [],
+  keysIfUndelivered: [],
+  deadlineMs: 0,
+  delayMs: 0,
+};
+const timing = { cron: '* * * * *', timeZone: 'UTC', skipIfQueued: false };
+const scheduleOf = (name, database) => ({
+  ...message,
+  ...timing,
+  kind: 'setSchedule',
+  database,
+  name,
+});
+
 /** Returns a function that applies one random command of any feature. */
 function workloadOf(random, database) {
   const below = (count) => Math.floor(random.next() * count);
   const commit = (...mutations) => atomic({ database, mutations });
   const user = () => ({ email: below(1000), text: 'x'.repeat(pick(random, [1, 3000])) });
-  const message = {
-    payload: Uint8Array.of(1),
-    topic: '',
-    backoffMs: [],
-    keysIfUndelivered: [],
-    deadlineMs: 0,
-    delayMs: 0,
-  };
   const makers = [
     () => commit(setUser(below(40), user()), setUser(below(40), user())),
     () => commit(setUser(below(40), user(), 1 + below(300))),
@@ -44,15 +53,7 @@ function workloadOf(random, database) {
     }),
     () => creationOf(`index${below(2)}`, 'email', false, database),
     () => ({ kind: 'dropIndex', database, name: `index${below(4)}` }),
-    () => ({
-      ...message,
-      kind: 'setSchedule',
-      database,
-      name: `s${below(2)}`,
-      cron: '* * * * *',
-      timeZone: 'UTC',
-      skipIfQueued: false,
-    }),
+    () => scheduleOf(`s${below(2)}`, database),
     async (group) => {
       const messages = (await group.driven.storedKeys('q')).filter((each) => isMessageKey(each));
       const reject = messages.slice(0, 1).map((each) => encodeDelivery({ key: each, attempts: 0 }));
@@ -400,7 +401,13 @@ test.each([1, 2, 3])(
     const world = await GroupWorld.open();
     const { g1 } = world;
     const database = await world.create('app', 'g2');
-    await world.create('copy', 'g2');
+    const copy = await world.create('copy', 'g2');
+    // A replacement needs the database's indexes and schedules in the copy.
+    for (const each of [0, 1]) {
+      world.g2.apply(creationOf(`index${each}`, 'email', false, copy));
+      world.g2.apply(scheduleOf(`s${each}`, copy));
+    }
+    await world.g2.driven.cleanUp();
     const write = workloadOf(seededRandom(seed), database);
     for (let count = 0; count < 80; count += 1) await write(world.g2);
     const putBack = await world.g2.copy();
