@@ -76,6 +76,7 @@ test('a prefix that was deleted by mistake comes back in a new database', async 
     ).ok,
   ).toBe(false);
   expect((await kv.atomic().check(entry).commit()).ok).toBe(true);
+  await kvorum('queue', 'release', '--db', 'copy');
   expect(await new Promise((resolve) => void kv.listenQueue(resolve))).toBe('welcome');
 });
 

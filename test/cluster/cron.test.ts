@@ -89,7 +89,8 @@ test('a job goes on after its schedule was deleted', async () => {
   const job = cron('job', {}, { signal: stop.signal }, handler);
   try {
     await waitFor('a run', () => handler.mock.calls.length > 0 || undefined);
-    await kvorum('queue', 'schedule', 'delete', 'cron/job');
+    const [name] = /cron\/job\S*/.exec((await kvorum('queue', 'schedule', 'list')).stdout);
+    await kvorum('queue', 'schedule', 'delete', name);
     expect((await kvorum('queue', 'schedule', 'list')).stdout).not.toContain('cron/job');
     handler.mockClear();
     await clock.advance(60_000);
