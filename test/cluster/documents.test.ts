@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -62,16 +63,33 @@ afterAll(async () => {
 });
 
 function run(block: string): { readonly code: number | null; readonly stderr: string } {
+  // Once security.md has created an admin token, the cluster requires that token for good.
+  const tokenFile = join(directory, 'admin-token');
   const { status, stderr } = spawnSync('sh', ['-c', toScript(toLines(block))], {
     cwd: directory,
     encoding: 'utf8',
     env: {
       PATH: `${join(directory, 'bin')}:/usr/bin:/bin`,
       KVORUM_ENDPOINT: cluster.nodes.map(({ endpoint }) => endpoint).join(','),
+      ...(existsSync(tokenFile) && { KVORUM_TOKEN_FILE: tokenFile }),
     },
   });
   return { code: status, stderr };
 }
+
+// This comes first, because the program sends no token.
+test("the gRPC guide's program lists the users", () => {
+  const [source = ''] = findBlocks(read('docs/guide/grpc.md'), 'js');
+  const endpoint = cluster.nodes[0]?.endpoint ?? '';
+  expect(run(`kvorum kv set users/grace 7 --endpoint ${endpoint}`).code).toBe(0);
+  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module'], {
+    input: source.replace('127.0.0.1:4513', endpoint),
+    cwd: root,
+    encoding: 'utf8',
+    timeout: 30_000,
+  });
+  expect(stdout + stderr).toContain("key: 'users/grace'");
+});
 
 test.each(documents)('the commands in %s exit as documented', (document) => {
   const blocks = findBlocks(read(document), 'sh');
@@ -84,19 +102,6 @@ test('a command with an undocumented exit code is detected', () => {
   expect(run('kvorum kv get a # exits 3').stderr).toContain('line 1 exited with 0');
   expect(run('kvorum --no-such-option').code).toBe(99);
   expect(run('kvorum kv get nowhere \\\n  --output json # exits 3').code).toBe(0);
-});
-
-test("the gRPC guide's program lists the users", () => {
-  const [source = ''] = findBlocks(read('docs/guide/grpc.md'), 'js');
-  const endpoint = cluster.nodes[0]?.endpoint ?? '';
-  expect(run(`kvorum kv set users/grace 7 --endpoint ${endpoint}`).code).toBe(0);
-  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module'], {
-    input: source.replace('127.0.0.1:4513', endpoint),
-    cwd: root,
-    encoding: 'utf8',
-    timeout: 30_000,
-  });
-  expect(stdout + stderr).toContain("key: 'users/grace'");
 });
 
 test('the runbook quotes log messages exactly as the source has them', () => {
