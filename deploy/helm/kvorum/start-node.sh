@@ -11,17 +11,6 @@ export KVORUM_AUTO_HEAL="${KVORUM_AUTO_HEAL:-true}"
 # A pod on the claim of a removed member fails. It must not rejoin, because the StatefulSet may be about to shrink.
 export KVORUM_EXIT_IF_REMOVED="${KVORUM_EXIT_IF_REMOVED:-true}"
 
-# Programs read the key `token`, so the old token of a rotation has a key of its own. The node takes both in one file.
-copy_tokens() {
-  token=$(cat /etc/kvorum/auth/token) || return
-  old=
-  if [ -e /etc/kvorum/auth/old-token ]; then old=$(cat /etc/kvorum/auth/old-token) || return; fi
-  [ "$old" != "$token" ] || old=
-  printf '%s\n' "$token" "$old" > /run/kvorum/token.new && mv /run/kvorum/token.new /run/kvorum/token
-}
-copy_tokens || exit
-while sleep 2; do copy_tokens; done &
-
 if members=$(kvorum members --timeout 2s 2> /dev/null) &&
   ! echo "$members" | grep -v ' learner ' | grep -q "^$KVORUM_NAME "; then
   others=$(echo "$MEMBERS" | tr , '\n' | grep -v "^$KVORUM_NAME=" | cut -d = -f 2 | paste -s -d ,)

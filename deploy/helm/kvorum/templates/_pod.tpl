@@ -43,6 +43,7 @@ spec:
         - sh
         - -c
         - |
+          {{- .Files.Get "copy-tokens.sh" | trim | nindent 10 }}
           {{- .Files.Get "start-node.sh" | trim | nindent 10 }}
         - start-node
       # A flag, because KVORUM_TOKEN_FILE is taken by the command line.
