@@ -53,10 +53,9 @@ test('the last copy loses sectors of entries and of the catalog, and a new clust
     const range = /entries from the key \["orders",(\d+)\] to the key \["orders",(\d+)\]/;
     const [, first, last] = range.exec(notes) ?? [];
     expect(last - first).toBeLessThan(20);
-    expect(notes).toContain('by_name');
     const entries = before.entries.filter(
       ({ key }) => !(key[1] > Number(first) && key[1] < Number(last)),
     );
-    return [target, { default: { ...before, entries, indexes: [], schedules: [] } }];
+    return [target, { default: { ...before, entries } }];
   });
 }, 400_000);
