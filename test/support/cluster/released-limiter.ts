@@ -11,8 +11,11 @@ import { adminToken } from './released-data.ts';
 
 const limit = { algorithm: 'sliding', limit: 10, windowMs: 3_600_000 } as const;
 
+/** After an attempt that timed out, the outcome is unknown, and the refusal of the next attempt is its cause. */
 const exceed = (client) =>
-  client.increment(['bounded'], 1, { max: 0 }).catch((error) => error.code ?? error);
+  client
+    .increment(['bounded'], 1, { max: 0 })
+    .catch((error) => (error.code === 'OUTCOME_UNKNOWN' ? error.cause : error).code ?? error);
 
 /** Expects a bound to be enforced or refused, and all limiters to share one count. */
 export async function verifyBounds(
