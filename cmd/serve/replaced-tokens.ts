@@ -16,8 +16,9 @@ import type { FileTokens } from './file-tokens.ts';
 import type { TokenSurvey } from './token-survey.ts';
 
 const checkIntervalMs = 1000;
-/** Until the tokens in question change. Each survey opens a connection to every member. */
-const surveyIntervalMs = 5000;
+/** Each survey opens a connection to every member, so the pause grows while the tokens in question stay the same. */
+const surveyPauseMsMin = 5000;
+const surveyPauseMsMax = 300_000;
 const revokeMsMax = 10_000;
 /** For each file. An older token is reported instead of revoked. */
 const rememberedMax = 64;
@@ -52,7 +53,7 @@ export class ReplacedTokens {
   #hasStoreFailed = false;
   /** Why a token is still valid, by hash. */
   #leftOver: ReadonlyMap<string, string> = new Map();
-  #surveyed = { subject: '', atMs: 0 };
+  #survey = { subject: '', sinceMs: 0, dueAtMs: 0 };
   #isStopped = false;
 
   constructor(deps: ReplacedTokensDeps) {
@@ -113,12 +114,15 @@ export class ReplacedTokens {
       .map(({ hash }) => hash)
       .filter((hash) => !files.holds(hash));
     const subject = JSON.stringify([replaced, ofOtherFiles]);
-    const isDue =
-      subject !== this.#surveyed.subject ||
-      clock.monotonic() >= this.#surveyed.atMs + surveyIntervalMs;
+    if (subject !== this.#survey.subject)
+      this.#survey = { subject, sinceMs: clock.monotonic(), dueAtMs: 0 };
     if (replaced.length + ofOtherFiles.length === 0) this.#leftOver = new Map();
-    else if (isDue) await this.#settle(replaced, ofOtherFiles);
-    if (isDue) this.#surveyed = { subject, atMs: clock.monotonic() };
+    else if (clock.monotonic() >= this.#survey.dueAtMs) {
+      await this.#settle(replaced, ofOtherFiles);
+      const nowMs = clock.monotonic();
+      const pauseMs = Math.max(surveyPauseMsMin, (nowMs - this.#survey.sinceMs) / 10);
+      this.#survey.dueAtMs = nowMs + Math.min(pauseMs, surveyPauseMsMax);
+    }
     return checkIntervalMs;
   }
 

@@ -27,6 +27,7 @@ class Cluster {
   readonly disk = new SimDisk(1);
   hasLeader = true;
   isDiskFull = false;
+  reportCount = 0;
   readonly #tokens = new Map<string, Token>();
   readonly #revoked = new Set<string>();
   readonly #nodes = new Map<string, { files: FileTokens; replaced: ReplacedTokens }>();
@@ -106,6 +107,7 @@ class Cluster {
   }
 
   async #report(name: string): Promise<TokenFilesReport> {
+    this.reportCount++;
     const node = this.#nodes.get(name);
     if (node === undefined) throw new PeerUnreachableError('down');
     const clusterId = groupOf(name);
@@ -186,7 +188,19 @@ test.each(['a removed setting', 'an upgrade'])(
   },
 );
 
-test('a revocation waits for a leader, but not for room on the disk', async () => {
+test('surveys become rare while a token stays, and the last file still ends the token at once', async () => {
+  const cluster = await Cluster.start();
+  await cluster.write(['n2'], second);
+  await cluster.clock.advance(3_600_000);
+  cluster.reportCount = 0;
+  await cluster.clock.advance(600_000);
+  // At most two surveys by the node that lost the token, and two by the node in charge.
+  expect(cluster.reportCount).toBeLessThanOrEqual(4 * everyNode.length);
+  await cluster.write(everyNode, second);
+  expect(cluster.valid).toEqual([second]);
+});
+
+test('a revocation waits for a leader, but not for free space on the disk', async () => {
   const cluster = await Cluster.start();
   [cluster.hasLeader, cluster.isDiskFull] = [false, true];
   await cluster.write(everyNode, second);
