@@ -1,4 +1,4 @@
-/** What keeps strangers out of an issuer's prefixes, and the exceptions that its operator has made (U-10). */
+/** What keeps anonymous users and pending sessions out of an issuer's prefixes, and the exceptions that its operator has made (U-10). */
 import { valueOfRule, type ClaimRules } from './claim-rules.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
 

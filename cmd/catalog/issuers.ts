@@ -111,7 +111,7 @@ export async function listIssuers({ client, output, options }: Context): Promise
     return exitCodes.done;
   }
   const terms = issuers.map((issuer) =>
-    [describeTerms(issuer), issuer.guarded ? '' : 'admits strangers: repeat issuer set']
+    [describeTerms(issuer), issuer.guarded ? '' : 'admits anonymous users: repeat issuer set']
       .filter((text) => text !== '')
       .join(', '),
   );

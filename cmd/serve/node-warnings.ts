@@ -92,7 +92,7 @@ export function findUnguardedIssuers(issuers: readonly Issuer[]): NodeWarning[] 
   if (first === undefined) return [];
   const others = rest.length > 0 ? ` and ${rest.length} more` : '';
   const message = `an older release has stored the issuer ${first.name}${others}, so anonymous users and edited claims may be admitted. Repeat kvorum issuer set for each issuer that kvorum issuer list marks`;
-  return [{ code: 'ISSUER_ADMITS_STRANGERS', message }];
+  return [{ code: 'ISSUER_ADMITS_ANONYMOUS', message }];
 }
 
 export function findLogTimeAhead(aheadMs: number): NodeWarning[] {

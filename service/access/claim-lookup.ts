@@ -21,20 +21,20 @@ const pending = {
   flag: '--allow-pending',
 } as const;
 /** The claims of Supabase, Better Auth, Firebase and Clerk. A template may turn a boolean into a string or a number. */
-const strangers = [
+const guardedClaims = [
   { claim: 'is_anonymous', values: ['true', '1'], ...anonymous },
   { claim: 'isAnonymous', values: ['true', '1'], ...anonymous },
   { claim: 'firebase.sign_in_provider', values: ['anonymous'], ...anonymous },
   { claim: 'sts', values: ['pending'], ...pending },
 ];
 
-/** Returns what the token calls itself, unless the issuer allows that. `rules` must have admitted the token. */
-export function findStranger(
+/** Returns the mark of an anonymous user or a pending session, unless the issuer allows such tokens. `rules` must have admitted the token. */
+export function findGuardedClaim(
   payload: Fields,
   guard: IssuerGuard,
   rules: ClaimRules | undefined,
 ): { readonly who: string; readonly flag: string } | undefined {
-  return strangers.find(({ claim, values, setting }) => {
+  return guardedClaims.find(({ claim, values, setting }) => {
     // An issuer that requires the value would otherwise admit nobody.
     if (guard[setting] || rules?.require.some(({ field }) => field === claim)) return false;
     const node = findClaim(payload, claim);

@@ -9,7 +9,7 @@ import { sizesWithoutBudget } from '../../base/memory-budget.ts';
 import { RecentCache } from '../../base/recent-cache.ts';
 import { FairQueue } from '../../base/fair-queue.ts';
 import { defaultDatabaseName, type CatalogReads, type StoredIssuer } from '../../storage/index.ts';
-import { findPart, findRefusedClaim, findStranger, type Fields } from './claim-lookup.ts';
+import { findPart, findRefusedClaim, findGuardedClaim, type Fields } from './claim-lookup.ts';
 import { KeyPrefixes, type IndexLookup } from './key-prefixes.ts';
 import { isSignedBy } from './signature.ts';
 import { parseClaims, type Claims } from './token-claims.ts';
@@ -283,10 +283,10 @@ function findTermsRefusal({ read, rules }: StoredIssuer, payload: Fields): strin
   if (claim !== undefined)
     return `a rule of its issuer refuses its claim "${claim}". Compare the token with \`kvorum issuer list\``;
   const { guard } = splitGuard(read);
-  const stranger = guard && findStranger(payload, guard, rules);
+  const guarded = guard && findGuardedClaim(payload, guard, rules);
   return (
-    stranger &&
-    `it is that of ${stranger.who}. To admit such tokens, repeat \`kvorum issuer set\` with ${stranger.flag}`
+    guarded &&
+    `it is that of ${guarded.who}. To admit such tokens, repeat \`kvorum issuer set\` with ${guarded.flag}`
   );
 }
 

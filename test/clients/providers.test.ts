@@ -148,8 +148,8 @@ test('the command lists rules, keeps them unless told otherwise, and refuses a c
   expect(await statusOf({ aud: 'app' })).toBe(401);
   expect((await set('--require={}')).code).toBe(0);
   expect(await statusOf({ aud: 'app' })).toBe(200);
-  const strangers = [{ is_anonymous: true }, { sts: 'pending' }];
-  const statuses = () => Promise.all(strangers.map((each) => statusOf({ aud: 'app', ...each })));
+  const guarded = [{ is_anonymous: true }, { sts: 'pending' }];
+  const statuses = () => Promise.all(guarded.map((each) => statusOf({ aud: 'app', ...each })));
   expect(await statuses()).toEqual([401, 401]);
   expect((await set('--allow-anonymous')).code).toBe(0);
   expect(await statuses()).toEqual([200, 401]);

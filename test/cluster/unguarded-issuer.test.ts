@@ -41,7 +41,7 @@ test(
     cluster.node('n1').start();
     await expect.poll(() => statusOf('n1', anonymous), { timeout: 60_000 }).toBe(200);
     expect(await run('doctor')).toMatch(/critical.*has stored the issuer id/is);
-    expect(await run('issuer list')).toContain('admits strangers');
+    expect(await run('issuer list')).toContain('admits anonymous users');
 
     expect(await run(set, { program })).toMatch(/^[^0].*--trust-claim/s);
     expect(await run(`${set} --trust-claim nickname`)).toMatch(/^0 /);

@@ -26,7 +26,7 @@ type Job = {
 };
 
 const noChanges: AccessChanges = { revokedTokens: 0, removedSigningKeys: 0, changedIssuers: 0 };
-const savedDoubt = 'a saved backup knows nothing later';
+const savedReason = 'a saved backup knows nothing later';
 
 /** Takes ownership of `state`, and returns the changed one. */
 export async function withdrawLaterAccess(
@@ -41,8 +41,8 @@ export async function withdrawLaterAccess(
         choice,
       )
     : {};
-  const doubt = objects.some(isContinuousFull) ? undefined : savedDoubt;
-  let access: AccessReport = { ...noChanges, knownUntil: now, doubt };
+  const unknownReason = objects.some(isContinuousFull) ? undefined : savedReason;
+  let access: AccessReport = { ...noChanges, knownUntil: now, unknownReason };
   if (repository === undefined || objectsAfter(objects, index).length === 0)
     return { state, access };
   await state.machine.close();
@@ -54,10 +54,14 @@ export async function withdrawLaterAccess(
     });
     if (read.lacksKey === true && !force)
       throw new UsageError(
-        `the restore must read the later backups too, or revoked tokens would work again: ${read.doubt ?? ''}. If that key is lost, pass --force`,
+        `the restore must read the later backups too, or revoked tokens would work again: ${read.unknownReason ?? ''}. If that key is lost, pass --force`,
       );
     const edit = await later.conclude({ index, term, now });
-    access = { ...edit.changes, knownUntil: read.knownUntil, doubt: read.doubt ?? doubt };
+    access = {
+      ...edit.changes,
+      knownUntil: read.knownUntil,
+      unknownReason: read.unknownReason ?? unknownReason,
+    };
     if (edit.write === undefined) return;
     await journal?.update({ replay: undefined });
     await edit.write();
@@ -70,7 +74,7 @@ export function describeAccess(access: AccessReport): {
   readonly line: string | undefined;
   readonly warning: string | undefined;
 } {
-  const { revokedTokens, removedSigningKeys, changedIssuers, knownUntil, doubt } = access;
+  const { revokedTokens, removedSigningKeys, changedIssuers, knownUntil, unknownReason } = access;
   const parts = [
     ...(revokedTokens > 0 ? [`revoked ${longCountOf(revokedTokens, 'token')}`] : []),
     ...(removedSigningKeys > 0
@@ -81,11 +85,11 @@ export function describeAccess(access: AccessReport): {
   return {
     line: parts.length > 0 ? `${parts.join(', ')}, as the cluster did after that point` : undefined,
     warning:
-      doubt &&
-      `tokens, signing keys and issuers are known only up to ${formatTime(knownUntil)}: ${doubt}. Repeat any later revocation, removal or change of an issuer`,
+      unknownReason &&
+      `tokens, signing keys and issuers are known only up to ${formatTime(knownUntil)}: ${unknownReason}. Repeat any later revocation, removal or change of an issuer`,
   };
 }
 
-export function accessToJson({ knownUntil, doubt, ...changes }: AccessReport): object {
-  return { ...changes, knownUntil: formatTime(knownUntil), doubt: doubt ?? null };
+export function accessToJson({ knownUntil, unknownReason, ...changes }: AccessReport): object {
+  return { ...changes, knownUntil: formatTime(knownUntil), unknownReason: unknownReason ?? null };
 }

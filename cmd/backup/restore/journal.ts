@@ -215,6 +215,6 @@ function decodeAccess(json: string): AccessReport {
     removedSigningKeys: fields.count('removedSigningKeys'),
     changedIssuers: fields.count('changedIssuers'),
     knownUntil: fields.count('knownUntil'),
-    doubt: fields.has('doubt') ? fields.text('doubt') : undefined,
+    unknownReason: fields.has('unknownReason') ? fields.text('unknownReason') : undefined,
   };
 }

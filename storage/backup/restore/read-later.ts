@@ -18,8 +18,8 @@ type LaterReading = {
   /** The log time up to which `access` has missed nothing. */
   readonly knownUntil: number;
   /** Why `access` may have missed something of what the history has. */
-  readonly doubt?: string | undefined;
-  /** The doubt is about an object that other keys or credentials could read. */
+  readonly unknownReason?: string | undefined;
+  /** `unknownReason` names an object that other keys or credentials could read. */
   readonly lacksKey?: boolean;
 };
 
@@ -69,7 +69,7 @@ export async function readLater(
     rest = unread(rest).slice(1);
   return {
     knownUntil: dropped?.knownUntil ?? knownUntil,
-    doubt: failure?.message ?? 'a part of the log is missing',
+    unknownReason: failure?.message ?? 'a part of the log is missing',
     lacksKey: hasCode(failure, ...keyCodes),
   };
 }
@@ -114,7 +114,7 @@ class LaterReader {
       if (name !== undefined)
         this.dropped ??= {
           knownUntil: this.time,
-          doubt: `no log shows what happened to the database "${name}" before its drop`,
+          unknownReason: `no log shows what happened to the database "${name}" before its drop`,
         };
     } catch (error) {
       return this.#onFailure(error);

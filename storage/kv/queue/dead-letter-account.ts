@@ -13,7 +13,7 @@ export type DeadLetterAccount = {
   readonly firstNumber: number;
   /** The sum of `sizeOf`. */
   readonly bytes: number;
-  /** The dead letters that found no room, or reached their age. */
+  /** The dead letters that were dropped at the limit on their size or age. */
   readonly dropped: number;
   /** Log time in Unix ms, or 0. */
   readonly droppedAt: number;

@@ -556,7 +556,7 @@ export const simMutants: readonly SimMutant[] = [
     workloads: ['queue users'],
   },
   {
-    rule: 'N-4: a purged dead letter keeps its room',
+    rule: 'N-4: a purged dead letter keeps its space',
     file: 'storage/kv/queue/queue-commit',
     find: `numberOfDeadLetter(key), -bytes)`,
     replace: `numberOfDeadLetter(key), 0)`,
@@ -565,7 +565,7 @@ export const simMutants: readonly SimMutant[] = [
     stage: underFaults([]),
   },
   {
-    rule: 'N-4: a dead letter is dropped although its queue has room',
+    rule: 'N-4: a dead letter is dropped although its queue has space',
     file: 'storage/kv/queue/dead-letter-account',
     find: `account.bytes + bytes <= deadLetterBytesMax`,
     replace: `account.bytes + bytes > deadLetterBytesMax`,

@@ -7,7 +7,7 @@ const check = (queue: object, nowMs = 2 * dayMs) =>
   checkDeadLetters('shop', [{ topic: 'mail', ...queue }], nowMs);
 const dropped = { droppedDeadLetters: 3, lastDroppedMs: dayMs };
 
-test('a queue with room and no drops is no finding', () => {
+test('a queue with free space and no drops is no finding', () => {
   expect([...check({}), ...check({ deadLetterBytes: deadLetterBytesMax / 2 })]).toEqual([]);
 });
 

@@ -30,7 +30,7 @@ export function checkDeadLetters(
     if (!isFull && !hasDropped) return [];
     const name = topic === '' ? 'the unnamed queue' : `the queue ${JSON.stringify(topic)}`;
     const facts = [
-      isFull && `has used ${Math.round(100 * share)}% of its room for dead letters`,
+      isFull && `has used ${Math.round(100 * share)}% of its space for dead letters`,
       hasDropped &&
         `has dropped ${count} dead letter${count === 1 ? '' : 's'}, the last ${formatAge(ageMs)} ago`,
     ];
@@ -42,7 +42,7 @@ export function checkDeadLetters(
         nodes: [],
         problem: `${name} of the database ${database} ${facts.filter(Boolean).join(', and ')}`,
         remedy:
-          'A dead letter is dropped when it is too old, or finds no room. Find out why the jobs fail, and then retry or purge the dead letters:',
+          'A dead letter is dropped when it is too old, or when that space is full. Find out why the jobs fail, and then retry or purge the dead letters:',
         command: `kvorum queue dlq list${option} --db ${database}`,
         runbook: 'dead-letters-are-dropped',
       },

@@ -44,11 +44,11 @@ const ratings: ReadonlyMap<string, Rating> = new Map<string, Rating>([
     },
   ],
   [
-    'ISSUER_ADMITS_STRANGERS',
+    'ISSUER_ADMITS_ANONYMOUS',
     {
       severity: 'critical',
       command: 'kvorum issuer list --db DATABASE',
-      runbook: 'an-issuer-admits-strangers',
+      runbook: 'an-issuer-admits-anonymous-users',
     },
   ],
   [

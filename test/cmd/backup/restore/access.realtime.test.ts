@@ -180,7 +180,7 @@ test('a saved file keeps the setting of the backup, and says what it cannot know
 test.each([
   [(path: string) => truncateSync(path, 100), 'is damaged'],
   [rmSync, 'log is missing'],
-])('a lost segment is named, and the withdrawals after it hold', async (lose, doubt) => {
+])('a lost segment is named, and the withdrawals after it hold', async (lose, reason) => {
   const [, lost] = await store(
     [point],
     [
@@ -192,7 +192,7 @@ test.each([
   expect(await restore()).toMatchObject({
     ...withdrawn,
     tokens: '123',
-    stderr: expect.stringContaining(doubt),
+    stderr: expect.stringContaining(reason),
   });
 });
 

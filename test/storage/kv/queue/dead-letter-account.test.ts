@@ -61,7 +61,7 @@ test('a small dead letter counts as 1 KiB', () => {
   expect(read().account?.bytes).toBe(1024);
 });
 
-test('a dead letter that finds no room is counted, and its keys are still written', () => {
+test('a dead letter beyond the limit is counted, and its keys are still written', () => {
   const { records, commit, fail, bytesOf, read } = newQueue(
     `0 0 0 0 1,${deadLetterBytesMax - 3000},0,0`,
   );
