@@ -13,6 +13,7 @@ export * from './issuer.ts';
 export * from './issuer-guard.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
+export * from './mutation-traits.ts';
 export * from './selector.ts';
 export type * from './usage.ts';
 export { resultAllowanceOf } from './usage.ts';
