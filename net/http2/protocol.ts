@@ -30,8 +30,8 @@ export interface Protocol {
   /** Lowercase names of the header fields to retain in `RequestHead.fields`. */
   readonly fieldNames: ReadonlySet<string>;
   /**
-   * Its clients may use Nagle's algorithm, as Deno does. They then send no request until the last one is acknowledged,
-   * which the kernel delays by up to 40 ms unless the server sends something.
+   * Its clients may use Nagle's algorithm, as Deno does. They then send neither a body until its headers are acknowledged,
+   * nor a request until the last one is. The kernel delays that ack by 40 ms, unless the server sends something.
    */
   readonly needsEarlyAck?: boolean;
   /** If it returns true, the request gets GOAWAY and REFUSED_STREAM, so that the client repeats it on a new connection. */

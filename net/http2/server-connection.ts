@@ -67,6 +67,8 @@ export interface ServerContext {
   readonly nowMs: number;
   /** A request has arrived whole, and its response is not ready. */
   onPending?(connection: ServerConnection): void;
+  /** Nothing responds to the last read, and the client may send no more until that read is acknowledged. */
+  onStalled?(connection: ServerConnection): void;
   onClosed(connection: ServerConnection): void;
 }
 
@@ -98,6 +100,14 @@ export class ServerConnection implements OutputOwner {
   readonly #timeouts: ConnectionTimeouts;
   /** Requests started by the current read. */
   #startedCount = 0;
+  /** The last HEADERS or DATA frame did not end its request. */
+  #isInsideRequest = false;
+  /** The last frame was neither HEADERS nor DATA. */
+  #isAfterControlFrame = false;
+  /** The client has paused within a request, so Nagle's algorithm may also hold a request behind a control frame. */
+  #splitsRequests = false;
+  /** The last read was reported to `onStalled`. */
+  #isStalled = false;
   readonly #stopsBefore = (type: number): boolean =>
     (this.#isHolding || (this.#startedCount >= requestsPerTurn && type === frameType.headers)) &&
     this.#state === 'open';
@@ -192,7 +202,14 @@ export class ServerConnection implements OutputOwner {
 
   /** Sends a frame, and with it a TCP ack, if a request still waits for its response. */
   acknowledge(): void {
-    if (this.#state === 'open' && this.#streams.size > 0) this.#giveCredit(1);
+    if (this.#state === 'open' && this.#streams.size > 0) this.#sendAck();
+  }
+
+  /** Sends a frame, and with it a TCP ack, if the client may still be waiting for one. */
+  acknowledgeStalled(): void {
+    if (this.#state !== 'open' || !this.#isStalled) return;
+    this.#splitsRequests = true;
+    this.#sendAck();
   }
 
   /** Closes the connection and its streams at once. Idempotent. */
@@ -247,6 +264,12 @@ export class ServerConnection implements OutputOwner {
     } catch (error) {
       this.#fail(error);
     }
+    const mayWait =
+      this.#isInsideRequest ||
+      this.#reader.isInsideFrame ||
+      (this.#splitsRequests && this.#isAfterControlFrame);
+    this.#isStalled = mayWait && unread === undefined && !this.#output.hasFrames;
+    if (this.#isStalled) this.#owner.onStalled?.(this);
     this.#output.flush();
     return unread;
   }
@@ -275,6 +298,8 @@ export class ServerConnection implements OutputOwner {
     if (this.#blocks.isOpen && type !== frameType.continuation) {
       throw violation('a header block was interrupted');
     }
+    this.#isAfterControlFrame = type !== frameType.headers && type !== frameType.data;
+    if (!this.#isAfterControlFrame) this.#isInsideRequest = (flags & frameFlag.endStream) === 0;
     if (this.#held.has(streamId) && type !== frameType.headers && type !== frameType.continuation) {
       const copy = { type, flags, streamId, payload: Buffer.from(payload) };
       this.#held.add(streamId, payload.length, () => this.#handle(copy));
@@ -361,12 +386,22 @@ export class ServerConnection implements OutputOwner {
     if (!stream.isResponseEnded) this.#owner.onPending?.(this);
   }
 
-  #giveCredit(bytesMin: number): void {
+  /** If no credit is due, a byte is credited in advance. That is bounded, or empty bodies would overflow the window. */
+  #sendAck(): void {
+    if (this.#giveCredit(1) || !this.#splitsRequests) return;
+    if (this.#receiveWindow >= 2 * this.#owner.bounds.connectionWindowBytes) return;
+    this.#output.credit(0, 1);
+    this.#receiveWindow += 1;
+  }
+
+  /** Returns whether a frame was sent. */
+  #giveCredit(bytesMin: number): boolean {
     const { connectionWindowBytes } = this.#owner.bounds;
     const takenBytes = connectionWindowBytes - this.#receiveWindow;
-    if (takenBytes < bytesMin) return;
+    if (takenBytes < bytesMin) return false;
     this.#output.credit(0, takenBytes);
     this.#receiveWindow = connectionWindowBytes;
+    return true;
   }
 
   #onHeaderBlock(streamId: number, endStream: boolean, block: Buffer): void {

@@ -91,6 +91,11 @@ export class ServerOutput {
     return this.#streamWindow;
   }
 
+  /** The next `flush` writes something. */
+  get hasFrames(): boolean {
+    return this.#writer.length > 0;
+  }
+
   /** Bytes buffered in the socket. */
   get waitingBytes(): number {
     return this.#socket.writableLength;

@@ -25,6 +25,8 @@ export class Http2Server implements ServerContext {
   readonly #connections = new Set<ServerConnection>();
   /** The connections that get an ack when the timer fires. */
   readonly #pending = new Set<ServerConnection>();
+  /** The connections that get an ack at the end of this turn, unless they have read more by then. */
+  readonly #stalled = new Set<ServerConnection>();
   #nowMs: number;
 
   /** `load` may be shared with the port's HTTP/1.1 server. */
@@ -63,6 +65,17 @@ export class Http2Server implements ServerContext {
   #acknowledge(): void {
     for (const connection of this.#pending) connection.acknowledge();
     this.#pending.clear();
+  }
+
+  onStalled(connection: ServerConnection): void {
+    if (this.protocol.needsEarlyAck !== true) return;
+    if (this.#stalled.size === 0) this.#clock.soon(() => this.#acknowledgeStalled());
+    this.#stalled.add(connection);
+  }
+
+  #acknowledgeStalled(): void {
+    for (const connection of this.#stalled) connection.acknowledgeStalled();
+    this.#stalled.clear();
   }
 
   onClosed(connection: ServerConnection): void {

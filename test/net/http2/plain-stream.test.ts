@@ -1,5 +1,6 @@
 /** Plain HTTP over HTTP/2: requests, complete and streamed responses, and flow control. */
 import { createServer } from 'node:net';
+import { setImmediate as turn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { FieldDecoder } from '../../../net/http2/field-decoder.ts';
 import type { Exchange } from '../../../net/socket/exchange.ts';
@@ -59,6 +60,58 @@ test('a request that waits for its response gets a frame meanwhile, which carrie
     ({ type, payload }) => type === frameType.windowUpdate && payload.readUInt32BE() === 7,
   );
   expect(credit.streamId).toBe(0);
+});
+
+/** The connection's credits after `bytes`. The PING comes some turns later, because its response is an ack too. */
+async function creditsAfter(peer: RawPeer, bytes: Buffer): Promise<number[]> {
+  await peer.settled();
+  peer.frames.length = 0;
+  peer.send(bytes);
+  for (let count = 0; count < 5; count += 1) await turn();
+  await peer.settled();
+  return peer.frames
+    .filter(({ type, streamId }) => type === frameType.windowUpdate && streamId === 0)
+    .map(({ payload }) => payload.readUInt32BE());
+}
+
+describe("a client with Nagle's algorithm, which sends no more until the TCP ack,", () => {
+  const body = frame(frameType.data, frameFlag.endStream, 1, Buffer.alloc(7));
+  const cancel = frame(frameType.rstStream, 0, 1, uint32(errorCode.cancel));
+
+  test.each([
+    ['its headers', request(1, 4), 1],
+    ['half of its headers', request(1, 4).subarray(0, 12), 1],
+    ['a part of its body', Buffer.concat([request(1, 4), frame(0, 0, 1, Buffer.alloc(7))]), 7],
+    ["its body's frame header", Buffer.concat([request(1, 4), body.subarray(0, 9)]), 1],
+  ])('gets one frame after %s', async (_name, bytes, credit) => {
+    using peer = await connect();
+    await peer.settled();
+    peer.frames.length = 0;
+    peer.send(bytes);
+    await peer.find(() => true);
+    expect(peer.frames).toMatchObject([{ type: frameType.windowUpdate, payload: uint32(credit) }]);
+  });
+
+  test('gets no more credit in all than it has used', async () => {
+    using peer = await connect();
+    expect(await creditsAfter(peer, request(1, 4))).toEqual([1]);
+    expect(await creditsAfter(peer, frame(frameType.data, 0, 1, Buffer.alloc(7)))).toEqual([6]);
+  });
+
+  test('gets a frame after it has cancelled a stream', async () => {
+    using peer = await connect();
+    await creditsAfter(peer, request(1, 4));
+    expect(await creditsAfter(peer, cancel)).toEqual([1]);
+  });
+
+  test('gets no such frames while it sends each request in one write', async () => {
+    using peer = await connect();
+    // The response's own ack has no credit to give, because the body is empty.
+    const whole = Buffer.concat([request(1, 4), frame(frameType.data, frameFlag.endStream, 1)]);
+    expect(await creditsAfter(peer, whole)).toEqual([]);
+    expect(await creditsAfter(peer, cancel)).toEqual([]);
+    expect(exchanges).toHaveLength(1);
+  });
 });
 
 async function arrived(count: number): Promise<Exchange> {
