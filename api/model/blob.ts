@@ -25,7 +25,7 @@ export const uploadedBlob = {
   chunksMax: 1024,
   /** An upload is removed after this much log time without a write. */
   idleMs: 30_000,
-  /** Chunks outlive their key by this much log time, so that readers can finish. */
+  /** Chunks outlive their key by this much log time, so that readers can finish. A small blob is read at once instead. */
   graceMs: 60_000,
 } as const;
 

@@ -132,6 +132,8 @@ export const featureVersions = {
   stoppedBackup: 7,
   /** A restored copy holds the original's jobs back (N-11). */
   heldCopies: 7,
+  /** A small blob has no grace period, and a closing database ends that of the other blobs. */
+  smallBlobs: 7,
 } as const;
 
 export type FeatureName = keyof typeof featureVersions;

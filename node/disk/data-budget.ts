@@ -28,8 +28,11 @@ export async function shrinkAtClose(
   // The state machine reports its own failure.
   if (await mayShrink()) await stateMachine.checkpoint().catch(() => undefined);
   const least = budgetForData(room.budget, 0);
+  // A short log can remove many blobs, and the history has none of their bytes.
   const isSmall =
-    log.sizeBytes < least.logBytes && stateMachine.history.sizeBytes < least.historyBytes;
+    log.sizeBytes < least.logBytes &&
+    stateMachine.history.sizeBytes < least.historyBytes &&
+    stateMachine.sweeps.removedBlobBytes < least.garbageBytes;
   await compactor.close({ isThorough: !isSmall && (await mayShrink()) });
   if (isSmall || !(await mayShrink())) return;
 

@@ -3,6 +3,7 @@ import {
   encodeBlobHeader,
   readInlineBlobSize,
   readUploadedBlobSize,
+  type StoredBlob,
   type StoredEntry,
 } from '../../storage/index.ts';
 import {
@@ -28,8 +29,8 @@ export type BlobPart = { readonly data: Uint8Array; readonly next: BlobPosition 
 export type OpenedBlob = BlobPart & { readonly entry: StoredEntry; readonly bytes: number };
 
 /**
- * Returns undefined if the key is absent, and throws `NotABlobError` for any other value. An inline blob is read whole,
- * because its chunks do not outlive it.
+ * Returns undefined if the key is absent, and throws `NotABlobError` for any other value. A small blob is read whole,
+ * because its chunks do not outlive its key.
  */
 export function openBlob(
   state: KeyReads,
@@ -38,7 +39,9 @@ export function openBlob(
 ): OpenedBlob | undefined {
   const uploaded = state.findBlob(database, key);
   if (uploaded !== undefined) {
-    const { blob, bytes, entry } = uploaded;
+    const { blob, bytes, entry, hasGrace } = uploaded;
+    const chunks = hasGrace ? undefined : readChunks(state, database, uploaded);
+    if (chunks !== undefined) return { entry, bytes, data: Buffer.concat(chunks), next: undefined };
     const next = bytes === 0 ? undefined : { blob, chunk: 0, remainingBytes: bytes };
     return { entry, bytes, data: new Uint8Array(0), next };
   }
@@ -79,14 +82,11 @@ export function readKeysOrBlob(
   const [key] = keys;
   const uploaded = key && areInlineBlobKeys(keys) ? state.findBlob(database, key) : undefined;
   if (uploaded === undefined) return found;
-  const { blob, bytes, chunkCount, entry } = uploaded;
+  const { bytes, chunkCount, entry } = uploaded;
   const { chunksMax, layout } = inlineBlob;
   if (chunkCount > chunksMax || !isSmallBlob(bytes)) return found;
-  // Every lookup is made even after a miss, so that one round fetches all chunks (D-10).
-  const chunks = Array.from({ length: chunkCount }, (_, chunk) =>
-    state.readBlobChunk(database, blob, chunk),
-  );
-  if (!chunks.every((data) => data !== undefined)) return found;
+  const chunks = readChunks(state, database, uploaded);
+  if (chunks === undefined) return found;
   const parts = asInlineChunks(chunks);
   const { versionstamp, expiresAt } = entry;
   const shared = { versionstamp, ...(expiresAt !== undefined && { expiresAt }) };
@@ -97,6 +97,19 @@ export function readKeysOrBlob(
     return data && { value: { encoding: 'bytes', bytes: data }, ...shared };
   });
   return { ...found, entries, bytes: found.bytes + bytes };
+}
+
+/** Returns undefined if a chunk is missing. */
+function readChunks(
+  state: KeyReads,
+  database: number,
+  { blob, chunkCount }: StoredBlob,
+): readonly Uint8Array[] | undefined {
+  // Every lookup is made even after a miss, so that one round fetches all chunks (D-10).
+  const chunks = Array.from({ length: chunkCount }, (_, chunk) =>
+    state.readBlobChunk(database, blob, chunk),
+  );
+  return chunks.every((data) => data !== undefined) ? chunks : undefined;
 }
 
 /** Copies only the chunks of an upload, which may have any size. */

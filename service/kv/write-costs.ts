@@ -1,9 +1,9 @@
 /** What a write adds to the backlog of each background task, in the unit of the task's steps. */
 import type { TaskName } from '../../base/scheduler.ts';
 import { keysPerRange, readInlineCommit, type ClientCommand } from '../../storage/index.ts';
-import type { Mutation } from '../../api/model/index.ts';
+import { featureVersions, type Mutation } from '../../api/model/index.ts';
 
-type Cost = (command: ClientCommand) => number;
+type Cost = (command: ClientCommand, clusterVersion: number) => number;
 
 const none: Cost = () => 0;
 
@@ -33,9 +33,10 @@ export const writeCosts: Record<TaskName, Cost> = {
   moves: none,
 };
 
-function blobBytes(command: ClientCommand): number {
+function blobBytes(command: ClientCommand, clusterVersion: number): number {
   if (command.kind === 'writeBlob') return command.data.length;
-  return command.kind === 'atomic' ? (readInlineCommit(command)?.bytes ?? 0) : 0;
+  if (command.kind !== 'atomic' || clusterVersion >= featureVersions.smallBlobs) return 0;
+  return readInlineCommit(command)?.bytes ?? 0;
 }
 
 function storedBytes(command: ClientCommand): number {

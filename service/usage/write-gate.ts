@@ -43,7 +43,7 @@ export type GatedWrite = {
 
 type WriteGateDeps = {
   readonly clock: Clock;
-  readonly state: Pick<KvReads, 'quotaOf' | 'hasIdempotencyKey'>;
+  readonly state: Pick<KvReads, 'clusterVersion' | 'quotaOf' | 'hasIdempotencyKey'>;
 };
 
 export class WriteGate {
@@ -171,7 +171,7 @@ export class WriteGate {
     for (const [task, credit] of this.#credits) {
       if (write.allowedBy?.has(task) === true) continue;
       if (credit <= 0 && write.slowedBy === task) return task;
-      const cost = writeCosts[task](write.command);
+      const cost = writeCosts[task](write.command, this.#state.clusterVersion);
       if (credit <= 0 && cost > 0) return task;
       this.#credits.set(task, credit - cost);
       (write.allowedBy ??= new Set()).add(task);

@@ -27,7 +27,7 @@ import { executeCommand } from './commands/table.ts';
 import type { Applied, Command } from './model/command.ts';
 import { SpanCounts } from './counts/span-counts.ts';
 import type { Effects } from './effects.ts';
-import { noWrites } from './effects.ts';
+import { joinWrites, noWrites } from './effects.ts';
 import { EncodedWrites } from './memtable/encoded-writes.ts';
 import { ColdReads } from './read/cold-reads.ts';
 import { EngineEpoch } from './read/engine-epoch.ts';
@@ -252,6 +252,7 @@ export class AppliedState {
 
     // Store. Usage comes first, because it subtracts the size of each record that the memtable is about to hide.
     if (command !== undefined) this.#trackUsage(command, index);
+    this.executor.blobs.ownerFilter?.track(joinWrites(effects.writes, unreported), this.find);
     if (this.changedKeys.size > 0)
       for (const each of this.changedKeys) each.onApplied(writes.keys, effects.writes);
     this.#memtables[0].put(writes, index);

@@ -7,6 +7,7 @@ import { BackupRecord } from './backup/backup-record.ts';
 import { isBlobIdTaken } from './blobs/blob-record.ts';
 import { Blobs } from './blobs/blobs.ts';
 import { readInlineCommit, type InlineCommit } from './blobs/inline-commit.ts';
+import type { OwnerFilter } from './blobs/owner-filter.ts';
 import type { Catalog } from './catalog/catalog.ts';
 import { ClusterVersion } from './cluster-version.ts';
 import { commitStoresMore } from './mutations/mutations.ts';
@@ -55,6 +56,7 @@ export type ExecutorState = {
   readonly expiringCount: number;
   readonly idempotencyCount: number;
   readonly blobCount: number;
+  readonly ownerFilter: OwnerFilter | undefined;
 };
 
 type Finders = Record<'find' | 'findHead' | 'findUncached', FindRecord>;
@@ -102,7 +104,8 @@ export class Executor {
       count: state.expiringCount,
       idempotencyCount: state.idempotencyCount,
     });
-    this.blobs = new Blobs({ find, count: state.blobCount, version: state.version });
+    const { version, ownerFilter } = state;
+    this.blobs = new Blobs({ find, count: state.blobCount, version, ownerFilter });
     this.backup = new BackupRecord(find);
     this.find = find;
     this.findHead = findHead;
@@ -127,6 +130,7 @@ export class Executor {
       expiringCount: this.expiries.count,
       idempotencyCount: this.expiries.idempotencyCount,
       blobCount: this.blobs.count,
+      ownerFilter: this.blobs.ownerFilter,
     };
     return new Executor(state, finders, separateWrites);
   }
@@ -227,8 +231,12 @@ export class Executor {
     if (!this.catalog.isLive(database)) return databaseNotFound;
     const slot = this.catalog.slots.of(database);
     const prefix = userDataPrefix(slot);
-    const stale = command.mutations
-      .slice(1)
+    const owner = prefix + textOfBytes(header.key);
+    // The commit that gave the key its blob has deleted those chunks.
+    const isClean =
+      this.version.current >= featureVersions.smallBlobs &&
+      this.blobs.findOwned(owner) !== undefined;
+    const stale = (isClean ? [] : command.mutations.slice(1))
       .filter(({ key }) => this.#findVisibleHead(prefix + textOfBytes(key)) !== undefined)
       .map(({ key }) => ({ kind: 'delete', key }) as const);
     const value = { bytes: encodeBlobHeader(bytes), encoding: 'v8' } as const;
@@ -238,7 +246,9 @@ export class Executor {
     const { id, writes } = takeId(this, at.index, (each) =>
       isBlobIdTaken(slot, each, this.findHead),
     );
-    const stored = this.blobs.add({ id, slot, bytes }, prefix + textOfBytes(header.key), chunks);
+    const stored = this.blobs.add({ id, slot, bytes }, owner, chunks, (key, data) =>
+      this.#separateWrites.defer(key, data),
+    );
     return { ...outcome, writes: joinWrites(outcome.writes, joinWrites(stored, writes)) };
   }
 

@@ -10,7 +10,7 @@ import type { BackupState } from './model/backup.ts';
 import type { AtomicCommand } from './model/command.ts';
 import { findRefusals } from './separate-commits.ts';
 import { findMismatch } from './mismatch-marker.ts';
-import { chunkKey, findBlobIn, findOwnedBlob } from './blobs/blob-record.ts';
+import { chunkKey, findBlobIn, findOwnedBlob, goesWithKey } from './blobs/blob-record.ts';
 import { readUploadedBlobSize } from './model/blob.ts';
 import { bytesOfText, textOfBytes, userDataPrefix } from './model/keyspace.ts';
 import { lookUp } from '../engine/engine.ts';
@@ -55,6 +55,8 @@ export type StoredBlob = {
   readonly blob: number;
   readonly bytes: number;
   readonly chunkCount: number;
+  /** Without a grace period, all chunks must be read from this state. */
+  readonly hasGrace: boolean;
   readonly entry: StoredEntry;
 };
 
@@ -316,7 +318,8 @@ export abstract class StateQueries {
     // Before cluster version 4, another upload could take the id.
     if (blob?.state !== 'owned' || blob.bytes !== readUploadedBlobSize(entry.value.bytes))
       return undefined;
-    return { blob: id, bytes: blob.bytes, chunkCount: blob.chunkCount, entry };
+    const { bytes, chunkCount } = blob;
+    return { blob: id, bytes, chunkCount, hasGrace: !goesWithKey(blob), entry };
   }
 
   /** Returns a chunk of a blob that a key of `database` owns, or did within the grace period. Blocks for two lookups. */

@@ -7,6 +7,7 @@ import type { EngineDirectory } from '../engine/engine-directory.ts';
 import { retryingEngine } from '../engine/retrying-engine.ts';
 import { CorruptionError } from '../errors.ts';
 import { ApplyJournal } from './memtable/apply-journal.ts';
+import { OwnerFilter } from './blobs/owner-filter.ts';
 import { Catalog } from './catalog/catalog.ts';
 import { ChangeLog } from './changes/change-log.ts';
 import type { ChangeLogOptions } from './changes/change-log.ts';
@@ -116,6 +117,7 @@ export async function loadStoredState(
       return await ChangeLog.open(options, stored, mark.index);
     },
   );
+  const blobCount = readCount(engine, metaBlobsKey, 'blobs');
   return {
     engine,
     mark,
@@ -133,6 +135,9 @@ export async function loadStoredState(
     ),
     expiringCount: readCount(engine, metaExpiringKey, 'entries that expire'),
     idempotencyCount: readCount(engine, metaIdempotencyKey, 'idempotency keys'),
-    blobCount: readCount(engine, metaBlobsKey, 'blobs'),
+    blobCount,
+    // A salvage's scan passes over damaged records.
+    ownerFilter:
+      options.toleratesDamage === true ? undefined : await OwnerFilter.read(engine, blobCount),
   };
 }

@@ -1,4 +1,5 @@
 /** Finds the next work of each sweeper (sweepers.ts) in the applied state. A search changes nothing. */
+import { featureVersions, uploadedBlob } from '../../api/model/index.ts';
 import type { Slot, Term, WallMs } from '../../base/brand.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isUnderRepair, ViewEndedError } from '../errors.ts';
@@ -62,6 +63,10 @@ export class SweepSearches {
 
   get releasedBlobBytes(): number {
     return this.#executor.blobs.releasedBytes;
+  }
+
+  get removedBlobBytes(): number {
+    return this.#executor.blobs.removedBytes;
   }
 
   get unfinishedIndexCount(): number {
@@ -172,10 +177,15 @@ export class SweepSearches {
     this.#deps.logger.warn({ problem }, 'a schedule cannot tick on this leader');
   }
 
-  /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. */
-  async findBlobRemoval(wall: WallMs, term: Term): Promise<SweepWork | undefined> {
-    const now = this.#logTimeAt(wall);
-    const { blobs, catalog } = this.#executor;
+  /** Finds the next blobs that are due for removal at `wall`. Their count is in bytes. At a close, no reader remains. */
+  async findBlobRemoval(
+    wall: WallMs,
+    term: Term,
+    isClosing = false,
+  ): Promise<SweepWork | undefined> {
+    const { blobs, catalog, version } = this.#executor;
+    const endsGrace = isClosing && version.current >= featureVersions.smallBlobs;
+    const now = this.#logTimeAt(wall) + (endsGrace ? uploadedBlob.graceMs : 0);
     if (blobs.count === 0) return undefined;
     const isFrozen = (slot: Slot): boolean => isFrozenSlot(catalog, slot);
     const due = await this.#search(async (view) => {
@@ -194,9 +204,16 @@ export class SweepSearches {
     });
     if (due?.[0] === undefined) return undefined;
     return {
-      commands: [{ kind: 'removeBlobs', term, blobs: due.map(({ id }) => id) }],
+      commands: [
+        {
+          kind: 'removeBlobs',
+          term,
+          blobs: due.map(({ id }) => id),
+          ...(endsGrace && { endsGrace }),
+        },
+      ],
       count: due.reduce((sum, { bytes }) => sum + bytes, 0),
-      ...latenessOf(now - due[0].removeAt),
+      ...(endsGrace ? { isLast: false } : latenessOf(now - due[0].removeAt)),
     };
   }
 

@@ -34,6 +34,7 @@ export function startSweepers(
 ): Sweepers {
   let indexing: Sweep | undefined = indexingOf(stateMachine, deps);
   let mayKeepQuotas = true;
+  let isClosing = false;
   // The polls of the others start these two, so that a cluster without indexes or limits has no such task.
   const leaderTerm: SweeperDeps['leaderTerm'] = () => {
     startIndexing();
@@ -43,7 +44,7 @@ export function startSweepers(
     }
     return deps.leaderTerm();
   };
-  const sweepers: (Sweeper | QuotaKeeper)[] = sweepsOf(stateMachine, deps).map(
+  const sweepers: (Sweeper | QuotaKeeper)[] = sweepsOf(stateMachine, deps, () => isClosing).map(
     (sweep) => new Sweeper(sweep, { ...deps, leaderTerm }),
   );
   function startIndexing(): void {
@@ -66,10 +67,14 @@ export function startSweepers(
     },
     finish: async () => {
       mayKeepQuotas = false;
+      isClosing = true;
       startIndexing();
       const timer = deps.clock.after(finishMsMax, () => void stop());
+      // The other sweeps release blobs.
+      const last = sweepers.filter((each) => each instanceof Sweeper && each.name === 'blobs');
       // What fails here is met again after the next start.
-      await Promise.allSettled(sweepers.map(async (sweeper) => await sweeper.finish()));
+      for (const some of [sweepers.filter((each) => !last.includes(each)), last])
+        await Promise.allSettled(some.map(async (sweeper) => await sweeper.finish()));
       timer.cancel();
     },
     stop,
@@ -90,7 +95,11 @@ function indexingOf({ sweeps }: KvStateMachine, { isDiskFull }: DiskDeps): Sweep
   };
 }
 
-function sweepsOf(machine: KvStateMachine, { budget, isDiskFull }: DiskDeps): readonly Sweep[] {
+function sweepsOf(
+  machine: KvStateMachine,
+  { budget, isDiskFull }: DiskDeps,
+  isClosing: () => boolean,
+): readonly Sweep[] {
   const { sweeps } = machine;
   const expiring = new Set<string>();
   return [
@@ -131,7 +140,7 @@ function sweepsOf(machine: KvStateMachine, { budget, isDiskFull }: DiskDeps): re
     {
       ...unhurried,
       name: 'blobs',
-      find: async (wall, term) => await sweeps.findBlobRemoval(wall, term),
+      find: async (wall, term) => await sweeps.findBlobRemoval(wall, term, isClosing()),
       backlog: () => ({
         amount: sweeps.releasedBlobBytes,
         ratio: sweeps.releasedBlobBytes / budget().releasedBlobBytes,

@@ -29,7 +29,7 @@ export type DiskBudget = {
   readonly historyBytes: number;
   /** Garbage that is tolerated however little data is live: this much each in value files and tables. */
   readonly garbageBytes: number;
-  /** Replaced and deleted blobs that readers may still finish. */
+  /** Replaced and deleted large blobs that readers may still finish. */
   readonly releasedBlobBytes: number;
 };
 

@@ -367,11 +367,13 @@ describe('prefixes', () => {
       const store = async (token: string, at: Uint8Array) =>
         (
           await call(token, Atomic, {
-            mutations: [{ kind: 12, key: at, blob, blobBytes: own.length }],
+            mutations: [{ kind: 12, key: at, blob, blobBytes: 2 * own.length }],
           })
         ).code;
       expect((await call('ada', kvMethods.WriteBlob, { blob, data: other })).code).not.toBe(OK);
-      await call(owner, kvMethods.WriteBlob, { blob, data: own });
+      // A blob with one short chunk would be read without a cursor.
+      for (const chunk of [0, 1])
+        await call(owner, kvMethods.WriteBlob, { blob, chunk, data: own });
       await call('ada', kvMethods.AbortBlob, { blob });
       expect(await store('ada', own)).not.toBe(OK);
       expect(await store(owner, other)).toBe(OK);

@@ -20,7 +20,8 @@ import { prefixOf } from '../records/kinds.ts';
 
 const blobPrefix = prefixOf('blob');
 const chunkPrefix = prefixOf('blobChunk');
-const ownerPrefix = prefixOf('blobOwner');
+const entryPrefix = prefixOf('entry');
+export const ownerPrefix = prefixOf('blobOwner');
 const timerPrefix = prefixOf('blobTimer');
 
 const states = ['uploading', 'owned', 'released'] as const;
@@ -39,9 +40,19 @@ export type BlobRecord = {
   readonly chunkCount: number;
   /** One more than the highest chunk number. Equals `chunkCount` if none is missing. */
   readonly chunkEnd: number;
-  /** In log time; 0 while a key owns the blob. */
+  /** In log time. While a key owns the blob, 0 or `withKey`. */
   readonly removeAt: number;
 };
+
+/**
+ * The `removeAt` of a blob without a grace period, which every node reads whole from one state. A blob from before
+ * `featureVersions.smallBlobs` never has this mark, because a reader may hold a cursor from an older node.
+ */
+export const withKey = 1;
+
+export function goesWithKey({ state, removeAt }: BlobRecord): boolean {
+  return state === 'owned' && removeAt === withKey;
+}
 
 export function blobKey(id: number): KeyText {
   return `${blobPrefix}${textOfIndex(id)}`;
@@ -87,6 +98,11 @@ export function withBlobId(key: KeyText, id: number): KeyText {
 
 export function ownerKey(dataKey: KeyText): KeyText {
   return `${ownerPrefix}${dataKey.slice(1)}`;
+}
+
+/** The inverse of `ownerKey`. Returns undefined for a key of another kind. */
+export function dataKeyOfOwner(key: KeyText): KeyText | undefined {
+  return key.startsWith(ownerPrefix) ? entryPrefix + key.slice(ownerPrefix.length) : undefined;
 }
 
 export function timerKey({ removeAt, id }: Pick<BlobRecord, 'removeAt' | 'id'>): KeyText {

@@ -5,13 +5,20 @@
  *     begin --> uploading --- setBlob ---> owned --- its key is written ---> released
  *                   | abort, or idle                                            | after the grace period
  *                   +------------------------> removed <------------------------+
+ *
+ * A small blob is never released: the entry that writes its key removes the blob (`withKey` in blob-record.ts).
  */
 import type { Slot, WallMs } from '../../../base/brand.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
 import type { BlobCommand, BlobOutcome, RemoveBlobsCommand } from '../model/blob.ts';
-import { featureVersions, uploadedBlob } from '../../../api/model/index.ts';
+import {
+  featureVersions,
+  inlineBlob,
+  isSmallBlob,
+  uploadedBlob,
+} from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isUserDataKey, metaBlobsKey, slotAt, textOfBytes } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
@@ -24,10 +31,13 @@ import {
   findBlobIn,
   findBlobRecord,
   findOwnedBlob,
+  goesWithKey,
   idOfTimerKey,
   ownerKey,
   timerKey,
+  withKey,
 } from './blob-record.ts';
+import type { OwnerFilter } from './owner-filter.ts';
 
 /** A removal command ends at this many blobs, or with the blob that takes it to this many chunks. */
 export const removedBlobsMax = 100;
@@ -36,10 +46,13 @@ const removedChunksMax = 500;
 type Changes = Map<KeyText, RecordText | undefined>;
 
 export class Blobs {
+  /** Apply updates the filter after each entry, so a rehearsal can share it. */
+  readonly ownerFilter: OwnerFilter | undefined;
   readonly #find: FindRecord;
   readonly #version: ClusterVersion;
   #count: number;
   #releasedBytes = 0;
+  #removedBytes = 0;
   /** The `removeAt` of the first blob in `#releasedBytes`. */
   #countedFrom = Infinity;
 
@@ -47,7 +60,9 @@ export class Blobs {
     readonly find: FindRecord;
     readonly count: number;
     readonly version: ClusterVersion;
+    readonly ownerFilter: OwnerFilter | undefined;
   }) {
+    this.ownerFilter = state.ownerFilter;
     this.#version = state.version;
     this.#find = state.find;
     this.#count = state.count;
@@ -61,6 +76,21 @@ export class Blobs {
   /** The size of the blobs that were released since this state was opened, and are not yet removed. Not replicated. */
   get releasedBytes(): number {
     return this.#releasedBytes;
+  }
+
+  /** The size of the blobs that were removed since this state was opened. Not replicated. */
+  get removedBytes(): number {
+    return this.#removedBytes;
+  }
+
+  get #hasSmallBlobs(): boolean {
+    return this.#version.current >= featureVersions.smallBlobs;
+  }
+
+  /** Returns the id of the blob that the record under `dataKey` owns, even if that record is expired or hidden. */
+  findOwned(dataKey: KeyText): number | undefined {
+    if (this.ownerFilter?.mayOwn(dataKey) === false) return undefined;
+    return findOwnedBlob(dataKey, this.#find);
   }
 
   execute(
@@ -91,26 +121,21 @@ export class Blobs {
   }
 
   /**
-   * Returns the writes that give each key in `owners` its blob, and release every other blob of a written key. The
-   * caller must apply them.
+   * Returns the writes that give each key in `owners` its blob, and release or remove every other blob of a written
+   * key. The caller must apply them.
    */
   track(keys: Iterable<KeyText>, now: WallMs, owners?: ReadonlyMap<KeyText, number>): Writes {
     if (this.#count === 0) return noWrites;
     const writes: Changes = new Map();
     for (const key of keys) {
       if (!isUserDataKey(key)) continue;
-      const [before, after] = [findOwnedBlob(key, this.#find), owners?.get(key)];
+      const [before, after] = [this.findOwned(key), owners?.get(key)];
       // Separate commits may repeat a key.
       if (before === after || writes.has(ownerKey(key))) continue;
       writes.set(ownerKey(key), after?.toString());
-      if (before !== undefined)
-        this.#move(
-          key,
-          before,
-          { state: 'released', removeAt: now + uploadedBlob.graceMs },
-          writes,
-        );
-      if (after !== undefined) this.#move(key, after, { state: 'owned', removeAt: 0 }, writes);
+      const [replaced, upload] = [this.#findFor(key, before), this.#findFor(key, after)];
+      if (replaced !== undefined) this.#release(replaced, now, writes);
+      if (upload !== undefined) this.#store(upload, this.#asOwned(upload), writes);
     }
     return writes;
   }
@@ -144,12 +169,15 @@ export class Blobs {
     { id, slot, bytes }: Pick<BlobRecord, 'id' | 'slot' | 'bytes'>,
     key: KeyText,
     chunks: readonly Uint8Array[],
+    recordOf: (key: KeyText, data: Uint8Array) => RecordText = (_, data) => textOfBytes(data),
   ): Writes {
     const writes: Changes = new Map([[ownerKey(key), String(id)]]);
-    for (const [number, data] of chunks.entries())
-      writes.set(chunkKey(id, number), textOfBytes(data));
+    for (const [number, data] of chunks.entries()) {
+      const chunk = chunkKey(id, number);
+      writes.set(chunk, recordOf(chunk, data));
+    }
     const size = { bytes, chunkCount: chunks.length, chunkEnd: chunks.length };
-    this.#store(undefined, { id, state: 'owned', slot, removeAt: 0, ...size }, writes);
+    this.#store(undefined, this.#asOwned({ id, slot, ...size }), writes);
     return writes;
   }
 
@@ -177,11 +205,12 @@ export class Blobs {
   }
 
   /** Removes the listed blobs that are due by log time. Does nothing in another term (X-7). */
-  removeDue({ term, blobs }: RemoveBlobsCommand, at: ApplyPosition): Effects {
+  removeDue({ term, blobs, endsGrace }: RemoveBlobsCommand, at: ApplyPosition): Effects {
     const writes: Changes = new Map();
+    const dueAt = endsGrace === true && this.#hasSmallBlobs ? Infinity : at.now;
     for (const id of new Set(term === at.term ? blobs : [])) {
       const blob = findBlobRecord(id, this.#find);
-      if (blob !== undefined && blob.state !== 'owned' && blob.removeAt <= at.now)
+      if (blob !== undefined && blob.state !== 'owned' && blob.removeAt <= dueAt)
         this.#remove(blob, writes);
     }
     return { result: undefined, writes };
@@ -215,22 +244,29 @@ export class Blobs {
     return 'done';
   }
 
-  #move(
-    owner: KeyText,
-    id: number,
-    change: Pick<BlobRecord, 'state' | 'removeAt'>,
-    writes: Changes,
-  ): void {
-    const blob =
-      this.#version.current >= featureVersions.checkedIds
-        ? findBlobIn(slotAt(owner, 1), id, this.#find)
-        : findBlobRecord(id, this.#find);
-    // Before cluster version 4, an upload with the same id could destroy a blob that a key owns.
-    if (blob === undefined) return;
-    this.#store(blob, { ...blob, ...change }, writes);
-    if (change.state !== 'released') return;
+  /** Before cluster version 4, an upload with the same id could destroy a blob that a key owns. */
+  #findFor(owner: KeyText, id: number | undefined): BlobRecord | undefined {
+    if (id === undefined) return undefined;
+    return this.#version.current >= featureVersions.checkedIds
+      ? findBlobIn(slotAt(owner, 1), id, this.#find)
+      : findBlobRecord(id, this.#find);
+  }
+
+  /** A blob in many short chunks keeps its grace period, which bounds the lookups of a read and the writes of an entry. */
+  #asOwned(blob: Omit<BlobRecord, 'state' | 'removeAt'>): BlobRecord {
+    const { id, slot, bytes, chunkCount, chunkEnd } = blob;
+    const isSmall = isSmallBlob(bytes) && chunkEnd <= Math.ceil(bytes / inlineBlob.chunkBytes);
+    const removeAt = isSmall && this.#hasSmallBlobs ? withKey : 0;
+    return { id, state: 'owned', slot, bytes, chunkCount, chunkEnd, removeAt };
+  }
+
+  #release(blob: BlobRecord, now: WallMs, writes: Changes): void {
+    // A move may bring a marked blob to a group with a lower version.
+    if (goesWithKey(blob) && this.#hasSmallBlobs) return this.#remove(blob, writes);
+    const removeAt = now + uploadedBlob.graceMs;
+    this.#store(blob, { ...blob, state: 'released', removeAt }, writes);
     this.#releasedBytes += blob.bytes;
-    this.#countedFrom = Math.min(this.#countedFrom, change.removeAt);
+    this.#countedFrom = Math.min(this.#countedFrom, removeAt);
   }
 
   #store(before: BlobRecord | undefined, after: BlobRecord, writes: Changes): void {
@@ -243,8 +279,10 @@ export class Blobs {
   #remove(blob: BlobRecord, writes: Changes): void {
     for (let chunk = 0; chunk < blob.chunkEnd; chunk += 1)
       writes.set(chunkKey(blob.id, chunk), undefined);
-    writes.set(blobKey(blob.id), undefined).set(timerKey(blob), undefined);
+    writes.set(blobKey(blob.id), undefined);
+    if (blob.state !== 'owned' || !this.#hasSmallBlobs) writes.set(timerKey(blob), undefined);
     this.#addToCount(-1, writes);
+    this.#removedBytes += blob.bytes;
     if (blob.state === 'released' && blob.removeAt >= this.#countedFrom)
       this.#releasedBytes = Math.max(0, this.#releasedBytes - blob.bytes);
   }

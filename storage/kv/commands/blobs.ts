@@ -40,10 +40,11 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   },
   removeBlobs: {
     encode: (command) => ({ ...command, blobs: command.blobs.map(encodeCount) }),
-    decode: ({ term, blobs }) => ({
+    decode: ({ term, blobs, endsGrace }) => ({
       kind: 'removeBlobs',
       term: decodeTerm(term),
       blobs: blobs.map(decodeCount),
+      ...(endsGrace && { endsGrace }),
     }),
     touches: () => nothing,
     apply: (command, at, { blobs }) => blobs.removeDue(command, at),

@@ -18,7 +18,13 @@ import {
   writeRecord,
 } from '../model/record.ts';
 import { envelopeOf } from '../record-checksum.ts';
-import { findLargeValue, isLargeRecord, stubLength, stubOrdinalAt } from './large-record.ts';
+import {
+  findLargeValue,
+  internalBytesMin,
+  isLargeRecord,
+  stubLength,
+  stubOrdinalAt,
+} from './large-record.ts';
 import type { LargeRecord, LargeValues } from './large-record.ts';
 import type { ValueChecksums } from './value-checksums.ts';
 
@@ -41,6 +47,7 @@ export class EncodedWrites {
   #checksums: ValueChecksums | undefined;
   #large: LargeRecord[] = [];
   #largeValueCount = 0;
+  #deferred: Map<KeyText, Uint8Array> | undefined;
 
   /** The buffer; its first `length` bytes are valid. Adding may replace it, and after `clear` it is overwritten. */
   get bytes(): Buffer {
@@ -79,14 +86,24 @@ export class EncodedWrites {
     this.#hasRawValues = hasRawValues;
     this.#checksums = checksums;
     this.largeValues = undefined;
+    this.#deferred = undefined;
     if (this.#large.length > 0) this.#large = [];
     this.#largeValueCount = 0;
     this.#length = 0;
     this.#keys = [];
   }
 
+  /** Returns what to give `add` for a chunk of a blob. For a large chunk that is empty, so the bytes never become a string. */
+  defer(key: KeyText, bytes: Uint8Array): RecordText {
+    if (!this.#hasRawValues || bytes.length < internalBytesMin) return textOfBytes(bytes);
+    (this.#deferred ??= new Map()).set(key, bytes);
+    return '';
+  }
+
   /** `given` is undefined for a deletion. */
   add(key: KeyText, given: RecordText | undefined): void {
+    const deferred = this.#deferred?.get(key);
+    if (deferred !== undefined && given === '') return this.#addLarge(key, given, deferred);
     const record = this.#hasRawValues && given !== undefined ? inRawForm(key, given) : given;
     if (this.#hasRawValues && record !== undefined && isLargeRecord(key, record)) {
       this.#addLarge(key, record, findLargeValue(this.largeValues, key, record)?.bytes ?? noBytes);

@@ -80,8 +80,8 @@ export class KeySlots {
   }
 }
 
-export function hashOf(key: KeyText): number {
-  let hash = seed;
+export function hashOf(key: KeyText, start: number = seed): number {
+  let hash = start;
   for (let at = 0; at < key.length; at += 1) {
     hash = Math.imul(hash ^ key.charCodeAt(at), 0x9e_37_79_b1);
     hash ^= hash >>> 15;

@@ -14,7 +14,7 @@ import { envelopeLength } from '../record-checksum.ts';
 export const stubOrdinalAt = envelopeLength + 4;
 export const stubLength = stubOrdinalAt + 3;
 /** For chunks of blobs and queued messages. Affects the state hash, so changing it needs a new cluster version. */
-const internalBytesMin = 8192;
+export const internalBytesMin = 8192;
 
 /** The record is `head` followed by `tail`. */
 export type LargeRecord = {

@@ -24,6 +24,8 @@ export type RemoveBlobsCommand = {
   readonly kind: 'removeBlobs';
   readonly term: Term;
   readonly blobs: readonly number[];
+  /** No client remains, so every listed blob that no key owns is due. Needs `featureVersions.smallBlobs`. */
+  readonly endsGrace?: boolean;
   /** Never forwarded. */
   readonly origin?: never;
 };

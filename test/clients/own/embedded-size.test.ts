@@ -91,6 +91,25 @@ test.each([
   }
 });
 
+test.each([400_000, 2_000_000])('a close leaves no replaced blobs of %i bytes', async (bytes) => {
+  const kv = await openKv(directory);
+  const value = valueOf(0, 0, bytes);
+  for (let sum = 0; sum < 30e6; sum += bytes) await kv.setBlob(['document'], value);
+  await kv[Symbol.asyncDispose]();
+  expect(mebibytesIn('state')).toBeLessThan(10);
+});
+
+test('a short run that only deletes blobs frees their space', async () => {
+  const writer = await openKv(directory);
+  const value = valueOf(0, 0, 400_000);
+  for (let page = 0; page < 60; page += 1) await writer.setBlob(['report', page], value);
+  await writer[Symbol.asyncDispose]();
+  const cleaner = await openKv(directory);
+  await cleaner.deleteRange({ prefix: ['report'] });
+  await cleaner[Symbol.asyncDispose]();
+  expect(mebibytesIn('state')).toBeLessThan(10);
+});
+
 test('a feed resumes in the next run, from a history that is as large as the live data', async () => {
   const writer = await openKv(directory);
   const { versionstamp: since } = await writer.set(['start'], true);

@@ -1,5 +1,12 @@
 /** The part of mutants.ts for range deletion, `setExpiry` and blobs. */
 import type { SimMutant } from './apply-mutant.ts';
+import { planWith } from './stages.ts';
+
+const withSmallBlobs = {
+  stage: { plan: planWith() },
+  workloads: ['ranges and blobs'],
+  seedsMax: 200,
+};
 
 export const rangeAndBlobMutants: readonly SimMutant[] = [
   {
@@ -93,6 +100,27 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     find: `now + uploadedBlob.graceMs`,
     replace: `now`,
     seedsMax: 120,
+  },
+  {
+    rule: 'small blobs: a replaced blob waits for the grace period',
+    file: 'storage/kv/blobs/blobs',
+    find: `goesWithKey(blob) &&`,
+    replace: `false &&`,
+    ...withSmallBlobs,
+  },
+  {
+    rule: 'small blobs: a read takes several states',
+    file: 'storage/kv/state-queries',
+    find: `!goesWithKey(blob)`,
+    replace: `true`,
+    ...withSmallBlobs,
+  },
+  {
+    rule: 'small blobs: a restart forgets which keys own blobs',
+    file: 'storage/kv/stored-state',
+    find: `await OwnerFilter.read(engine, blobCount)`,
+    replace: `new OwnerFilter()`,
+    ...withSmallBlobs,
   },
   {
     rule: 'N-6: a command is proposed before its cluster version',

@@ -1,4 +1,5 @@
 /** Builders of commands, entries and state machines for tests. */
+import { encodeBlobHeader } from '../../../storage/kv/model/blob.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
@@ -9,7 +10,7 @@ import type { EngineDirectory } from '../../../storage/engine/engine-directory.t
 import type { Engine } from '../../../storage/engine/engine.ts';
 import { encodeCommand } from '../../../storage/kv/command-codec.ts';
 import type { AtomicCommand, Command } from '../../../storage/kv/model/command.ts';
-import { encodeKey } from '../../../api/model/index.ts';
+import { encodeKey, inlineChunkKeys } from '../../../api/model/index.ts';
 import type { Check, KeyPart, Mutation, Value } from '../../../api/model/index.ts';
 import type { KvStateMachineOptions } from '../../../storage/kv/state-machine.ts';
 import { KvStateMachine, stateMachineDefaults } from '../../../storage/kv/state-machine.ts';
@@ -98,4 +99,16 @@ export async function openMachine(
       onFatal: () => undefined,
     },
   );
+}
+
+/** The mutations of the client's `setBlob`. */
+export function inlineBlobOf(key: Uint8Array, length: number, expiry = {}): Mutation[] {
+  const value = { encoding: 'v8', bytes: encodeBlobHeader(length, 1) } as const;
+  const rest = inlineChunkKeys(key).map((chunkKey, number): Mutation => {
+    const size = Math.min(65_536, length - number * 65_536);
+    if (size <= 0) return { kind: 'delete', key: chunkKey };
+    const bytes = new Uint8Array(size).fill(number);
+    return { kind: 'set', key: chunkKey, value: { encoding: 'bytes', bytes }, ...expiry };
+  });
+  return [{ kind: 'set', key, value, ...expiry }, ...rest];
 }

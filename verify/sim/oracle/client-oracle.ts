@@ -245,6 +245,12 @@ export class ClientOracle {
       'blobs',
       () => `entry ${entry.index} returns ${result} on ${where}, but blob ${blob} in the model`,
     );
+    const lingering = this.model.blobs.findLingering(command);
+    this.#findings.require(
+      lingering === undefined,
+      'blobs',
+      () => `entry ${entry.index} removes the small blob ${lingering}, which has outlived its key`,
+    );
     const ofImport = this.imports.apply(command, entry.index);
     this.#findings.require(
       ofImport === undefined || result.startsWith(ofImport),

@@ -25,8 +25,8 @@ function store(group, database, name, blob = begin(group, database)) {
 }
 
 function read({ machine }, database, name) {
-  const { next } = openBlob(machine, database, encodeKey([name]));
-  return Buffer.from(readBlobPart(machine, database, next).data).toString();
+  const { data, next } = openBlob(machine, database, encodeKey([name]));
+  return Buffer.from(next ? readBlobPart(machine, database, next).data : data).toString();
 }
 
 function expectIntact(group, database, stored = names) {

@@ -61,7 +61,9 @@ function workloadOf(random, database) {
     },
     (group) => {
       const { blob = 0 } = group.apply({ kind: 'beginBlob', database });
-      for (const chunk of [0, 1])
+      // A blob with one chunk is small, and goes in the entry that writes its key.
+      const chunks = blob % 2 === 0 ? [0, 1] : [0];
+      for (const chunk of chunks)
         group.apply({
           kind: 'writeBlob',
           database,
@@ -70,7 +72,7 @@ function workloadOf(random, database) {
           data: new Uint8Array(3000).fill(below(256)),
         });
       return pick(random, [
-        commit({ kind: 'setBlob', key: key('file', below(3)), blob, bytes: 6000 }),
+        commit({ kind: 'setBlob', key: key('file', below(3)), blob, bytes: 3000 * chunks.length }),
         { kind: 'abortBlob', database, blob },
         commit(),
       ]);
@@ -434,7 +436,7 @@ test.each([1, 2, 3])(
     const blobsOf = (number) =>
       [0, 1, 2].flatMap((file) => {
         const found = machine.findBlob(number, key('file', file));
-        return found ? [machine.readBlobChunk(number, found.blob, 1)] : [];
+        return found ? [machine.readBlobChunk(number, found.blob, 0)] : [];
       });
     expect(blobsOf(kept)).not.toEqual([]);
     expect(blobsOf(database)).toEqual(blobsOf(kept));

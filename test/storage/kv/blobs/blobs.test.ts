@@ -11,7 +11,7 @@ import {
   type Mutation,
 } from '../../../../api/model/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
-import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
+import { atomic, bytesValue, inlineBlobOf, setOf } from '../../../support/storage/kv-fixture.ts';
 
 const key = encodeKey(['file']);
 const chunks = [
@@ -192,29 +192,17 @@ test('an inline blob keeps its chunks in step with its expiry, and loses them to
   expect(driven.machine.get(0, encodeKey(chunkKey))).toBeUndefined();
 });
 
-/** The mutations of the client's `setBlob`. */
-function inlineOf(length: number, expiry = {}): Mutation[] {
-  const value = { encoding: 'v8', bytes: encodeBlobHeader(length, 1) } as const;
-  const rest = inlineChunkKeys(key).map((chunkKey, number): Mutation => {
-    const size = Math.min(65_536, length - number * 65_536);
-    if (size <= 0) return { kind: 'delete', key: chunkKey };
-    const bytes = new Uint8Array(size).fill(number);
-    return { kind: 'set', key: chunkKey, value: { encoding: 'bytes', bytes }, ...expiry };
-  });
-  return [{ kind: 'set', key, value, ...expiry }, ...rest];
-}
-
 const chunkEntries = ({ machine }: DrivenMachine) =>
   inlineChunkKeys(key).filter((chunkKey) => machine.get(0, chunkKey) !== undefined).length;
 
 test('from version 6, an inline blob is stored as uploaded, in place of any earlier blob', async () => {
   const driven = await DrivenMachine.open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
-  driven.commit(...inlineOf(200_000));
+  driven.commit(...inlineBlobOf(key, 200_000));
   expect([chunkEntries(driven), driven.machine.findBlob(0, key)]).toEqual([4, undefined]);
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
-  driven.commit(...inlineOf(1));
-  driven.commit(...inlineOf(65_537));
+  driven.commit(...inlineBlobOf(key, 1));
+  driven.commit(...inlineBlobOf(key, 65_537));
   await driven.restart();
   const found = driven.machine.findBlob(0, key);
   expect([chunkEntries(driven), found?.bytes]).toEqual([0, 65_537]);
@@ -259,9 +247,9 @@ test('only the exact keys of the inline layout are recognized', async () => {
 test('an inline blob leaves nothing if it expires, or if its check fails', async () => {
   const driven = await DrivenMachine.open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
-  driven.commit(...inlineOf(9, { expiry: { kind: 'in', ms: 0 } }));
+  driven.commit(...inlineBlobOf(key, 9, { expiry: { kind: 'in', ms: 0 } }));
   const checks = [{ key, versionstamp: new Uint8Array(10) }];
-  expect(driven.apply(atomic({ checks, mutations: inlineOf(9) }))?.kind).toBe('conflict');
+  expect(driven.apply(atomic({ checks, mutations: inlineBlobOf(key, 9) }))?.kind).toBe('conflict');
   expect(await afterGrace(driven)).toEqual([]);
 });
 
@@ -274,7 +262,7 @@ test.each<[string, number, Partial<Mutation>]>([
 ])('a commit with %s is stored as it is', async (_, position, change) => {
   const driven = await DrivenMachine.open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
-  const mutations = inlineOf(9);
+  const mutations = inlineBlobOf(key, 9);
   driven.commit(...mutations.with(position, { ...mutations[position], ...change }));
   expect(chunkEntries(driven)).toBeGreaterThan(0);
   expect(await driven.storedKeys('b')).toEqual([]);

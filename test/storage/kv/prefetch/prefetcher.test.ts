@@ -157,9 +157,9 @@ describe('an entry with many keys', () => {
         driven.commit({ ...setOf(['brief'], u64(1n)), expiry: { kind: 'in', ms: 1e6 } });
         return separately(driven);
       },
-      'separate sets beside a blob'(driven) {
-        const blob = driven.upload([Buffer.alloc(5)]);
-        driven.commit({ kind: 'setBlob', key: encodeKey(['blob']), blob, bytes: 5 });
+      'separate sets that replace blobs'(driven) {
+        for (const { key } of deletes)
+          driven.commit({ kind: 'setBlob', key, blob: driven.upload([]), bytes: 0 });
         return separately(driven);
       },
       'a sweep of expired keys'(driven) {

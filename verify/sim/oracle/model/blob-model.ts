@@ -1,5 +1,5 @@
 /** Reference model of uploaded blobs. It keeps the bytes of every blob that a commit stored, for late readers. */
-import { inlineBlob, uploadedBlob } from '../../../../api/model/index.ts';
+import { featureVersions, inlineBlob, uploadedBlob } from '../../../../api/model/index.ts';
 import type {
   AtomicCommand,
   BlobCommand,
@@ -20,6 +20,9 @@ type Stored = {
 export class BlobModel {
   readonly #uploads = new Map<number, Upload>();
   readonly #stored = new Map<number, Stored>();
+  /** The inline blobs that must go in the entry that writes their key. */
+  readonly #small = new Set<number>();
+  #version = 0;
 
   /** The chunks of each blob that a key holds. */
   get owned(): readonly (readonly string[])[] {
@@ -34,6 +37,8 @@ export class BlobModel {
     at: At,
     isLive: (database: number) => boolean,
   ): string | undefined {
+    if (command?.kind === 'raiseClusterVersion' && command.term === at.term)
+      this.#version = Math.max(this.#version, command.version);
     if (command?.kind === 'removeBlobs' && command.term === at.term) {
       for (const blob of command.blobs) {
         const { usedAt = Infinity } = this.#uploads.get(blob) ?? {};
@@ -63,6 +68,7 @@ export class BlobModel {
       chunks: new Map(chunks.entries()),
       usedAt: now,
     });
+    if (this.#version >= featureVersions.smallBlobs) this.#small.add(blob);
     const { key, expiry } = header;
     const bytes = chunks.join('').length;
     return {
@@ -93,6 +99,12 @@ export class BlobModel {
   /** Returns the bytes of a blob that a commit stored, as latin1 text. */
   contentOf(blob: number): string | undefined {
     return this.#stored.get(blob)?.chunks.join('');
+  }
+
+  /** Returns a small blob that has outlived its key, as the leader's sweep shows. */
+  findLingering(command: Command | undefined): number | undefined {
+    if (command?.kind !== 'removeBlobs') return undefined;
+    return command.blobs.find((blob) => this.#small.has(blob));
   }
 
   /** True if the grace period of a stored blob is over at log time `now`. */
