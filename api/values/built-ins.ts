@@ -1,23 +1,32 @@
 /** Finds out from outside what V8 knows from an object's internal slots, for objects of other realms too. */
-import { classOf, isError, isGlobalInstance, lacksWebTags } from '../../base/realms.ts';
+import { classOf, isError, isGlobalInstance, lacksWebTags, toObject } from '../../base/realms.ts';
 import { isResizable, viewFlags } from './format.ts';
 
 /** A program can assign anything to these fields. */
 export type AnyError = Readonly<Record<keyof Error, unknown>>;
 
-/** An object that only inherits from `Error` is plain, as in V8, unless it has a cause: the client stores that as an error. */
+/** An object that only inherits from `Error` is plain, as in V8. */
 export function isStoredAsError(value: object): value is AnyError {
-  if (Symbol.toStringTag in value) return value instanceof Error;
-  return classOf(value) === 'Error' || (value instanceof Error && Object.hasOwn(value, 'cause'));
+  return Symbol.toStringTag in value ? value instanceof Error : classOf(value) === 'Error';
 }
 
-/** Whether it is an object of the runtime, such as a `Promise` or a `URL`, that would be written as `{}`. */
+/** The tags of classes that are no globals. A polyfill has the same tag. */
+const hiddenTags =
+  /^(?:Intl|Temporal|WebAssembly)\.|^(?:(?:Async)?Generator|KeyObject)$|\bIterator\b/;
+const json: { readonly isRawJSON?: (value: unknown) => boolean } = toObject(JSON);
+
+/**
+ * The rule by which every client refuses an object: one of the runtime or of a polyfill, such as a `Promise` or a `URL`,
+ * would be written as `{}`. Raw JSON would become an ordinary object. Ask only about a type that V8's format lacks.
+ */
 export function hidesContents(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return false;
+  if (prototype === null && json.isRawJSON?.(value) === true) return true;
   const isUntagged = lacksWebTags && classOf(value) !== 'Object' && !isError(value);
   if (!(isUntagged || Symbol.toStringTag in value) || Object.keys(value).length > 0) return false;
   const name = classOf(value);
-  if (isGlobalInstance(value, name)) return true;
-  return /^(?:Intl|Temporal|WebAssembly)\.|^(?:Async)?Generator$|\bIterator\b/.test(name);
+  return isGlobalInstance(value, name) || hiddenTags.test(name);
 }
 
 /** False if the buffer is detached, or has shrunk below the view. */

@@ -91,9 +91,9 @@ export const viewsByTag = new Map<string, ViewType>([
   ['q', BigInt64Array],
   ['?', DataView],
 ]);
-/** The views that every runtime has. */
-export const viewTypes: readonly ViewType[] = [...viewsByTag.values()];
+// An older browser lacks this type.
 if (typeof Float16Array !== 'undefined') viewsByTag.set('h', Float16Array);
+export const viewTypes: readonly ViewType[] = [...viewsByTag.values()];
 
 export const viewFlags = { tracksLength: 1, resizable: 2 } as const;
 export const arrayIndexMax = 2 ** 32 - 2;

@@ -17,7 +17,6 @@ import {
   versionMin,
   viewFlags,
   viewsByTag,
-  viewTypes,
 } from './format.ts';
 import { denoRecord, nodeBufferIndex } from './host-objects.ts';
 import { ScalarReader } from './scalar-reader.ts';
@@ -65,21 +64,10 @@ export class PortableValues {
     if (this.#regExps.has(name)) return;
     this.#regExpUnits += source.length + 64 * regExpCost(source, flags);
     check(this.#regExpUnits <= regExpUnitsMax, 'its write has too many regular expressions');
-    check(
-      !hasNewSyntax(new RegExp(source, flags)),
-      'Node.js 20 cannot read its regular expression',
-    );
+    // Throws for an invalid pattern.
+    RegExp(source, flags);
     this.#regExps.add(name);
   };
-}
-
-/** Finds modifiers, and names of groups that are repeated or have escapes. */
-function hasNewSyntax({ source }: RegExp): boolean {
-  const bare = source.replaceAll(/\\.|\[(?:\\.|[^\\\]])*\]/gs, '%');
-  const names = bare.match(/\(\?<[^=!][^>]*>/g) ?? [];
-  return (
-    /\(\?[ims-]/.test(bare) || new Set(names).size < names.length || names.join('').includes('%')
-  );
 }
 
 /** What a reference needs to know of an object. */
@@ -206,10 +194,6 @@ class Checker extends ScalarReader {
   #reference(): void {
     const seen = this.#objects[this.readUint32()];
     check(seen !== undefined);
-    check(
-      seen.tag !== tags.error || seen.size > 0,
-      'Node.js 20 cannot read an error that is part of its own cause',
-    );
     if (!this.#tryView(seen)) this.#copy(seen.size);
   }
 
@@ -335,7 +319,7 @@ class Checker extends ScalarReader {
   #tryView({ byteLength }: Seen): boolean {
     if (byteLength === undefined || !this.#take(tags.view)) return false;
     const View = viewsByTag.get(this.#rawTag());
-    check(View !== undefined && viewTypes.includes(View) && this.#version >= commonVersion);
+    check(View !== undefined && this.#version >= commonVersion);
     const [offset, length, flags] = [this.readUint32(), this.readUint32(), this.readUint32()];
     check((flags & (viewFlags.resizable | viewFlags.tracksLength)) === 0);
     const width = View.BYTES_PER_ELEMENT ?? 1;

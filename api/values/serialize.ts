@@ -13,28 +13,47 @@ import {
   viewsByTag,
 } from './format.ts';
 import { NodeBuffer, nodeBufferIndex } from './host-objects.ts';
+import { isBuffer, isPartial, trimmerOf, type Trim } from './partial-views.ts';
 import { ScalarWriter } from './scalar-writer.ts';
 
 /**
  * The caller checks the size of the result. Unlike V8, it cannot recognize a `Proxy`, and writes what that exposes.
- * `views` limits the types of typed arrays.
+ * A partial view comes with its whole buffer, as a stored value needs in order to stay the same.
  *
  * @throws TypeError for a value that would lose its contents, such as a function or a `URL`.
  * @throws RangeError if the value is too deep for the stack, as V8 does.
  */
-export function serialize(value: unknown, views?: readonly unknown[]): Uint8Array {
-  const serializer = new Serializer(views);
-  serializer.writeTag(tags.version, commonVersion).writeValue(value);
-  return serializer.finish();
+export function serialize(value: unknown): Uint8Array {
+  return new Serializer().run(value);
+}
+
+/** Like `serialize`, for a value of a program: leaves out the bytes around its partial views. */
+export function serializeOwnBytes(value: unknown): Uint8Array {
+  let partialViews = 0;
+  const firstPass = new Serializer(() => {
+    partialViews += 1;
+    return new Uint8Array();
+  });
+  const bytes = firstPass.run(value);
+  return partialViews === 0 ? bytes : new Serializer(trimmerOf(firstPass.objects)).run(value);
 }
 
 class Serializer extends ScalarWriter {
   readonly #ids = new Map<object, number>();
-  readonly #views: readonly unknown[] | undefined;
+  readonly #trim: Trim | undefined;
 
-  constructor(views?: readonly unknown[]) {
+  constructor(trim?: Trim) {
     super();
-    this.#views = views;
+    this.#trim = trim;
+  }
+
+  get objects(): Iterable<object> {
+    return this.#ids.keys();
+  }
+
+  run(value: unknown): Uint8Array {
+    this.writeTag(tags.version, commonVersion).writeValue(value);
+    return this.finish();
   }
 
   writeValue(value: unknown): void {
@@ -49,7 +68,7 @@ class Serializer extends ScalarWriter {
     else if (this.#ids.has(value)) this.writeTag(tags.reference, this.#ids.get(value) ?? 0);
     else if (ArrayBuffer.isView(value)) {
       // The view's buffer gets its id first.
-      this.#view(value);
+      this.#view(this.#trim && !isBuffer(value) && isPartial(value) ? this.#trim(value) : value);
       this.#ids.set(value, this.#ids.size);
     } else {
       this.#ids.set(value, this.#ids.size);
@@ -143,13 +162,13 @@ class Serializer extends ScalarWriter {
     const { buffer, byteOffset, byteLength } = view;
     if (view instanceof NodeBuffer) {
       this.writeTag(tags.hostObject, nodeBufferIndex, byteLength).writeRawBytes(view);
-    } else if ('readUInt8' in view) {
+    } else if (isBuffer(view)) {
       // The small Buffers of Node.js share their memory with unrelated data.
       this.#view(new Uint8Array(buffer, byteOffset, byteLength).slice());
     } else {
       const name = classOf(view);
       const [tag, View] = [...viewsByTag].find(([, Type]) => Type.name === name) ?? [];
-      if (tag === undefined || this.#views?.includes(View) === false || !isInBounds(view))
+      if (tag === undefined || !isInBounds(view))
         throw new TypeError(`#<${name}> could not be cloned.`);
       const flags = flagsOf(view, View?.BYTES_PER_ELEMENT ?? 1);
       const length = flags & viewFlags.tracksLength ? 0 : byteLength;

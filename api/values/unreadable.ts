@@ -4,7 +4,7 @@
 export class Unreadable extends Error {}
 
 /** An unknown tag may be damage or a newer type. */
-export const damaged = 'it is damaged, or has a type that only Deno has, such as Float16Array';
+export const damaged = 'it is damaged, or has a type that this runtime lacks';
 
 export function check(isReadable: boolean, reason: string = damaged): asserts isReadable {
   if (!isReadable) throw new Unreadable(reason);

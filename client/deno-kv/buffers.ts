@@ -7,7 +7,6 @@ import { buffersMark } from '../../api/values/index.ts';
 import { isBytes } from '../../base/realms.ts';
 import type { ValueCodec } from '../internal/values.ts';
 import { objectsIn } from '../native/lost-contents.ts';
-import { includes } from '../native/v8-writer.ts';
 
 const mark = Buffer.from(buffersMark, 'latin1');
 /** The tags with which V8 begins a `Uint8Array`. */
@@ -17,7 +16,10 @@ export function keepingBuffers(codec: ValueCodec): ValueCodec {
   return {
     serialize(value) {
       const bytes = codec.serialize(value);
-      const arrays = includes(bytes, viewTags) ? arraysIn(value) : [];
+      const searched = Buffer.isBuffer(bytes)
+        ? bytes
+        : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+      const arrays = searched.includes(viewTags) ? arraysIn(value) : [];
       if (!arrays.some((array) => Buffer.isBuffer(array))) return bytes;
       const bits = new Uint8Array(Math.ceil(arrays.length / 8));
       for (const [at, array] of arrays.entries())

@@ -2,27 +2,14 @@
  * Finds the objects that serialize without their contents. V8 writes a `URL`, `Headers` and most other web objects as
  * `{}`. For a `Blob` or `File`, Deno writes a reference into the memory of this process, useless to any other.
  */
-import { isA, isBlob, isError, isGlobalInstance } from '../../base/realms.ts';
+import { classOf, isA, isBlob } from '../../base/realms.ts';
+import { hidesContents, isStoredAsError } from '../../api/values/index.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
 
 /** Marks the objects that Deno's serializer writes in a form of their own. */
 export const hostObjectBrand = Symbol.for('Deno.core.hostObject');
 
-/** Walks what V8 serializes of `value`, and throws `TypeError` at an object whose contents would be lost. */
-export function checkContents(value: unknown): {
-  readonly hasBuffers: boolean;
-  readonly hasCauses: boolean;
-} {
-  let hasBuffers = false;
-  let hasCauses = false;
-  for (const item of objectsIn(value)) {
-    hasBuffers ||= Buffer.isBuffer(item);
-    hasCauses ||= isError(item) && Object.hasOwn(item, 'cause');
-  }
-  return { hasBuffers, hasCauses };
-}
-
-/** Returns the objects that V8 serializes of `value`. Throws as `checkContents` does. */
+/** Returns the objects that V8 serializes of `value`. Throws `TypeError` at an object whose contents would be lost. */
 export function objectsIn(value: unknown): Set<object> {
   const reached = new Set<object>();
   const add = (item: unknown): unknown =>
@@ -37,7 +24,7 @@ const valuesOf: (object: object) => unknown[] = Object.values;
 
 function childrenOf(object: object): Iterable<unknown> {
   if (!(Symbol.toStringTag in object)) {
-    return isError(object) ? [object.cause] : valuesOf(object);
+    return isStoredAsError(object) ? [object.cause] : valuesOf(object);
   }
   if (isA(object, 'Map')) return Array.from<unknown>(object);
   if (isA(object, 'Set')) return object;
@@ -48,11 +35,9 @@ function childrenOf(object: object): Iterable<unknown> {
     );
   }
   if (denoSerializer !== undefined && hostObjectBrand in object) return [];
-  const name = String(object[Symbol.toStringTag]);
+  const name = classOf(object);
   if (name === 'ArrayBuffer' || name === 'BigInt') return [];
-  const children = valuesOf(object);
-  if (children.length === 0 && isGlobalInstance(object, name)) {
+  if (hidesContents(object))
     throw new TypeError(`${name} objects cannot be stored: convert them to plain data`);
-  }
-  return children;
+  return isStoredAsError(object) ? [object.cause] : valuesOf(object);
 }

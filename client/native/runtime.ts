@@ -1,5 +1,5 @@
 /** What a `Kv` takes from Node.js, Deno or Bun. */
-import { deserializeOrThrow, serialize } from '../../api/values/index.ts';
+import { deserializeOrThrow, serializeOwnBytes } from '../../api/values/index.ts';
 import { nextTick, SystemRandom } from '../../base/system.ts';
 import { awaitingConsumers } from '../consumer-thread/client.ts';
 import type { CallsDeps } from '../internal/calls.ts';
@@ -34,7 +34,10 @@ export const nativeRuntime: Pick<CallsDeps, 'callerContext' | 'codec' | 'random'
   // Bun's engine is not V8.
   codec:
     'Bun' in globalThis
-      ? { serialize, deserialize: (bytes) => deserializeOrThrow(bytes, toBuffer) }
+      ? {
+          serialize: serializeOwnBytes,
+          deserialize: (bytes) => deserializeOrThrow(bytes, toBuffer),
+        }
       : { serialize: serializeV8, deserialize: deserializeV8 },
   random: new SystemRandom(),
   sender: (calls) => awaitingConsumers(sessionSender(calls, nextTick)),

@@ -4,32 +4,26 @@
  */
 import { Serializer } from 'node:v8';
 import { classOf, isBlob } from '../../base/realms.ts';
-import { serialize as serializePortably, toCommonVersion } from '../../api/values/index.ts';
+import { isPartial, tags, toCommonVersion, viewsByTag } from '../../api/values/index.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
-import { checkContents } from './lost-contents.ts';
-import { withoutPools } from './pooled-buffers.ts';
+import { objectsIn } from './lost-contents.ts';
+import { withOwnBytes } from './own-bytes.ts';
 
-/** How a `URL` and its like come out, and what begins one of Deno's host objects. */
+/** How a `URL` and its like come out. */
 const emptyObject = Buffer.of(0x6f, 0x7b, 0x00);
-const hostObject = Buffer.of(0x5c, 0xff, 0xff, 0xff, 0xff, 0x0f);
-/** What an error's stack contains, in either of V8's string encodings. */
+/** Node.js writes a `DOMException` as an error with only a stack, in either of V8's string encodings. */
 const stackFrames = [Buffer.from('\n    at ', 'latin1'), Buffer.from('\n    at ', 'utf16le')];
+const suspectInNode = [emptyObject, ...stackFrames];
+const objectEndTag = tags.objectEnd.charCodeAt(0);
+const hostObjectTag = tags.hostObject.charCodeAt(0);
+const viewTag = tags.view.charCodeAt(0);
+const viewTypeTags = new Set([...viewsByTag.keys()].map((tag) => tag.charCodeAt(0)));
 
 /** Throws `TypeError` for a value that cannot be stored, such as a function or a `Blob`. */
 export function serializeV8(value: unknown): Uint8Array {
-  const bytes =
-    denoSerializer === undefined ? writeInNode(value) : writeInDeno(value, denoSerializer);
-  // Most values need no second walk.
-  const isSuspect = includes(bytes, emptyObject) || (denoSerializer && includes(bytes, hostObject));
-  if (isSuspect === true) checkContents(value);
-  return toCommonVersion(bytes);
-}
-
-export function includes(bytes: Uint8Array, part: Buffer): boolean {
-  const buffer = Buffer.isBuffer(bytes)
-    ? bytes
-    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return buffer.includes(part);
+  return toCommonVersion(
+    denoSerializer === undefined ? writeInNode(value) : writeInDeno(value, denoSerializer),
+  );
 }
 
 function writeInDeno(
@@ -37,20 +31,41 @@ function writeInDeno(
   { serialize }: NonNullable<typeof denoSerializer>,
 ): Uint8Array {
   const bytes = serialize(value, { forStorage: true });
-  const mayHavePool = bytes.length >= Buffer.poolSize && checkContents(value).hasBuffers;
-  return mayHavePool ? serialize(withoutPools(value), { forStorage: true }) : bytes;
+  // From the size of a pool on, the search would cost more than the walk.
+  if (bytes.length < Buffer.poolSize && !isSuspectInDeno(bytes)) return bytes;
+  for (const item of objectsIn(value))
+    if (ArrayBuffer.isView(item) && isPartial(item))
+      return serialize(withOwnBytes(value), { forStorage: true });
+  return bytes;
+}
+
+/**
+ * Looks for an empty object, one of Deno's host objects, or a view. Other data rarely looks like these, and then costs
+ * only a walk. In Deno, this loop is faster than `Buffer.includes`.
+ */
+function isSuspectInDeno(bytes: Uint8Array): boolean {
+  for (let at = 0; at < bytes.length; at += 1) {
+    const byte = bytes[at];
+    if (byte === objectEndTag && bytes[at + 1] === 0) return true;
+    if (byte === hostObjectTag && bytes[at + 1] === 0xff) return true;
+    if (byte !== viewTag || !viewTypeTags.has(bytes[at + 1] ?? 0)) continue;
+    // A view goes on with two varints, whose last bytes are below 128, and with flags below 4.
+    let next = at + 2;
+    for (let varints = 0; varints < 2; next += 1) if ((bytes[next] ?? 0) < 128) varints += 1;
+    if ((bytes[next] ?? 0) < 4) return true;
+  }
+  return false;
 }
 
 function writeInNode(value: unknown): Uint8Array {
   const firstPass = new PlainSerializer({ skipsViews: true });
   const bytes = firstPass.serialize(value);
-  // Node 20 writes an error's cause before its stack, and Deno reads only the opposite order.
-  const hasStack = stackFrames.some((frame) => includes(bytes, frame));
-  if (hasStack && checkContents(value).hasCauses) return serializePortably(value);
+  // Most values need no second walk.
+  if (suspectInNode.some((mark) => bytes.includes(mark))) objectsIn(value);
   if (!firstPass.hasViews) return bytes;
   // The second pass writes views in V8's own form, as Deno does, which includes their whole backing store.
   return new PlainSerializer({ skipsViews: false }).serialize(
-    firstPass.hasBuffers ? withoutPools(value) : value,
+    firstPass.hasPartialViews ? withOwnBytes(value) : value,
   );
 }
 
@@ -60,7 +75,7 @@ type ViewsSetting = { _setTreatArrayBufferViewsAsHostObjects(isHost: boolean): v
 /** Throws `TypeError` for the same values as Deno. */
 class PlainSerializer extends Serializer {
   hasViews = false;
-  hasBuffers = false;
+  hasPartialViews = false;
   /** A field, because in Deno the base class has one, which would hide a method. */
   readonly _getDataCloneError = dataCloneError;
 
@@ -81,14 +96,14 @@ class PlainSerializer extends Serializer {
 
   _writeHostObject(object: object): void {
     if (!ArrayBuffer.isView(object)) {
-      if (isBlob(object)) checkContents(object);
+      if (isBlob(object)) objectsIn(object);
       throw new TypeError('Unsupported object type');
     }
     if (classOf(object.buffer) === 'SharedArrayBuffer') {
       throw new Error('#<SharedArrayBuffer> could not be cloned.');
     }
     this.hasViews = true;
-    this.hasBuffers ||= Buffer.isBuffer(object);
+    this.hasPartialViews ||= isPartial(object);
   }
 }
 

@@ -66,7 +66,7 @@ function decodeJson(text: string, readTagged: typeof valueFromJson): Value {
   requireValueSize(value.bytes);
   if (value.encoding !== 'v8') return value;
   // `$v8` can hold any bytes. What we read and then write ourselves, every runtime reads.
-  return toValue(deserializeOrThrow(value.bytes, refuseBuffer, new PortableBudget()));
+  return toValue(deserializeOrThrow(value.bytes, refuseBuffer, new Budget()));
 }
 
 function toValue(content: unknown): Value {
@@ -77,19 +77,6 @@ function toValue(content: unknown): Value {
 
 function refuseBuffer(): never {
   throw new Unreadable('Deno cannot read a Buffer; write {"$bytes":"…"} without $type');
-}
-
-class PortableBudget extends Budget {
-  readonly #withoutCause = new Set<Error>();
-
-  /** An error that gains a cause between two visits was first visited from within that cause. */
-  override onPart(part: unknown): void {
-    super.onPart(part);
-    if (!isError(part)) return;
-    if (!('cause' in part)) this.#withoutCause.add(part);
-    else if (this.#withoutCause.has(part))
-      throw new Unreadable('Node.js 20 cannot read an error that is part of its own cause');
-  }
 }
 
 /** Returns the empty string for bytes that are no key, such as the end of a range. */

@@ -39,7 +39,6 @@ export function sampleValues(u64: (value: bigint) => unknown): Record<string, un
 
 /** What some runtime could not read, or would lose. */
 export function refusedValues(): Record<string, unknown> {
-  const Float16 = Reflect.get(globalThis, 'Float16Array') as Float32ArrayConstructor | undefined;
   return {
     function: { a: () => 1 },
     symbol: Symbol('a'),
@@ -49,7 +48,6 @@ export function refusedValues(): Record<string, unknown> {
     blob: new Blob(['a']),
     headers: new Headers([['a', 'b']]),
     deep: Array.from({ length: 600 }).reduce((inner) => [inner], 0),
-    ...(Float16 && { float16: new Float16(1) }),
   };
 }
 

@@ -49,7 +49,6 @@ test.each([
   ['damaged', '{"$v8":"7b7d"}'],
   ['damaged', '{"$v8":""}'],
   ['cannot read a Buffer', '{"$bytes":"00","$type":"Buffer"}'],
-  ['its own cause', '{"$error":"Error: a","$cause":[{"$same":""}]}'],
   ['levels of nesting', '['.repeat(101)],
   ['characters', ' '.repeat(600_000)],
   ['tokens', '1 '.repeat(200_000)],

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { withoutPools } from '../../../client/native/pooled-buffers.ts';
+import { withOwnBytes } from '../../../client/native/own-bytes.ts';
 
 test('shared references and cycles are preserved', () => {
   const shared = { bytes: Buffer.from('a') };
   const value: Record<string, unknown> = { first: shared, second: shared };
   value['self'] = value;
-  const copy = withoutPools(value) as Record<string, { readonly bytes: unknown }>;
+  const copy = withOwnBytes(value) as Record<string, { readonly bytes: unknown }>;
   expect(copy['first']).toBe(copy['second']);
   expect(copy['self']).toBe(copy);
   expect(copy['first']?.bytes).toEqual(new Uint8Array([97]));
@@ -14,7 +14,7 @@ test('shared references and cycles are preserved', () => {
 test('the original is unchanged, and array holes are preserved', () => {
   const list: unknown[] = [];
   list[2] = Buffer.from('a');
-  const copy = withoutPools(list) as readonly unknown[];
+  const copy = withOwnBytes(list) as readonly unknown[];
   expect(Buffer.isBuffer(list[2])).toBe(true);
   expect([copy.length, 0 in copy, copy[2]]).toEqual([3, false, new Uint8Array([97])]);
 });
@@ -24,7 +24,7 @@ test('a property named __proto__ is data', () => {
     value: Buffer.from('a'),
     enumerable: true,
   });
-  const copy = withoutPools(value) as object;
+  const copy = withOwnBytes(value) as object;
   expect(Object.getPrototypeOf(copy)).toBe(Object.prototype);
   expect(Object.keys(copy)).toEqual(['__proto__']);
 });
