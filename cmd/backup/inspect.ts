@@ -148,7 +148,9 @@ export const verify: Inspect = async (source, { identities, replay, isOwn }, con
 };
 
 export const list: Inspect = async (source, { identities }, context) => {
-  const { store } = source;
+  const store = withPatientReads(source.store, context, (text) =>
+    context.io.writeError(`warning: ${text}\n`),
+  );
   const { database } = context.options;
   if (source.kind === 'repository') {
     const repository = await readRepository(store);

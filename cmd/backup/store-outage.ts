@@ -1,4 +1,4 @@
-/** Lets a long transfer wait for a store that is unavailable. */
+/** Lets a transfer wait for a store that is unavailable. */
 import { pause } from '../../base/clock.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { hasCode, type Bytes, type Store } from '../../storage/backup/index.ts';
@@ -6,7 +6,8 @@ import type { BackupContext } from './context.ts';
 
 const outageMsMax = 10 * 60_000;
 const retryMs = 1000;
-/** A command that has read less fails at once. */
+/** For a command that has read less than `patientBytesMin`: that command is cheap to repeat, and may have a wrong address. */
+const briefOutageMsMax = 10_000;
 const patientBytesMin = 16 * 1024 * 1024;
 
 /** One outage, from its first failure. */
@@ -21,13 +22,15 @@ export class StoreOutage {
   }
 
   /** Resolves when the failed call should be repeated. Otherwise throws its error. */
-  async wait(error: unknown): Promise<void> {
+  async wait(error: unknown, msMax = outageMsMax): Promise<void> {
     const { clock, signal } = this.#context;
     if (!hasCode(error, 'UNAVAILABLE') || clock.monotonic() >= (this.#endsAt ?? Infinity))
       throw error;
-    if (this.#endsAt === undefined)
-      this.#warn(`${reasonOf(error)}; trying again for up to ${outageMsMax / 60_000} minutes`);
-    this.#endsAt ??= clock.monotonic() + outageMsMax;
+    if (this.#endsAt === undefined) {
+      const limit = msMax < 60_000 ? `${msMax / 1000} s` : `${msMax / 60_000} minutes`;
+      this.#warn(`${reasonOf(error)}; trying again for up to ${limit}`);
+      this.#endsAt = clock.monotonic() + msMax;
+    }
     await pause(clock, retryMs);
     signal.throwIfAborted();
   }
@@ -43,21 +46,44 @@ export class StoreOutage {
   }
 }
 
-/** Returns a store whose reads continue after an outage. An object that was replaced meanwhile fails its checksums. */
+/**
+ * Returns a store whose reads and listings continue after an outage. The S3 client's own attempts end within a second, and
+ * sooner if many requests fail together. An object that was replaced meanwhile fails its checksums.
+ */
 export function withPatientReads(
   store: Store,
   ...how: ConstructorParameters<typeof StoreOutage>
 ): Store {
   let readBytes = 0;
+  /** Requests that fail together share one outage, which any progress ends. */
+  let outage: StoreOutage | undefined;
+  const wait = async (error: unknown): Promise<void> => {
+    outage ??= new StoreOutage(...how);
+    await outage.wait(error, readBytes < patientBytesMin ? briefOutageMsMax : outageMsMax);
+  };
   return {
     locate: (name) => store.locate(name),
-    list: (...args) => store.list(...args),
     put: async (...args) => await store.put(...args),
     delete: async (...args) => await store.delete(...args),
     close: () => store.close(),
+    async *list(...args): ReturnType<Store['list']> {
+      // A listing begins anew, because some stores do not list by name.
+      for (const listed = new Set<string>(); ;) {
+        try {
+          for await (const object of store.list(...args)) {
+            if (listed.has(object.name)) continue;
+            listed.add(object.name);
+            outage = undefined;
+            yield object;
+          }
+          return;
+        } catch (error) {
+          await wait(error);
+        }
+      }
+    },
     async *get(name, signal, range = {}): Bytes {
-      let { offset = 0 } = range;
-      for (let outage: StoreOutage | undefined; ;) {
+      for (let { offset = 0 } = range; ;) {
         try {
           for await (const chunk of store.get(name, signal, { ...range, offset })) {
             offset += chunk.length;
@@ -67,8 +93,7 @@ export function withPatientReads(
           }
           return;
         } catch (error) {
-          if (readBytes < patientBytesMin) throw error;
-          await (outage ??= new StoreOutage(...how)).wait(error);
+          await wait(error);
         }
       }
     },

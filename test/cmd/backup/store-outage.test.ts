@@ -28,3 +28,40 @@ test('a refusal ends the wait at once, and an outage after ten minutes', async (
   await Promise.all([outage.wait(down), clock.advance(600_000)]);
   await expect(outage.wait(down)).rejects.toBe(down);
 });
+
+/** A store whose calls fail until `upAtMs`. A listing fails after its first object. */
+function storeDownUntil(upAtMs: number) {
+  const [clock, warnings] = [new ManualClock(), [] as string[]];
+  const beganAt = clock.monotonic();
+  const answer = async <Item>(item: Item): Promise<Item> =>
+    await (clock.monotonic() - beganAt < upAtMs ? Promise.reject(down) : Promise.resolve(item));
+  const inner = {
+    async *get() {
+      yield await answer(Buffer.of(1));
+    },
+    async *list() {
+      yield { name: 'b', bytes: 1 };
+      yield await answer({ name: 'a', bytes: 1 });
+    },
+  } as unknown as Store;
+  const store = withPatientReads(inner, { clock, signal }, (text) => void warnings.push(text));
+  return { clock, warnings, store };
+}
+
+test('the first reads outlast a brief outage together, with one warning', async () => {
+  const { clock, warnings, store } = storeDownUntil(5000);
+  const reads = Promise.all(Array.from({ length: 32 }, async () => await all(store.get('x'))));
+  const [chunks] = await Promise.all([reads, clock.advance(6000)]);
+  expect([chunks.flat().length, warnings]).toEqual([32, ['down; trying again for up to 10 s']]);
+});
+
+test('a listing outlasts a brief outage, and has each object once', async () => {
+  const { clock, store } = storeDownUntil(5000);
+  const [objects] = await Promise.all([all(store.list('')), clock.advance(6000)]);
+  expect(objects.map(({ name }) => name)).toEqual(['b', 'a']);
+});
+
+test('a command that has read little gives up after a brief wait', async () => {
+  const { clock, store } = storeDownUntil(Infinity);
+  await Promise.all([expect(all(store.list(''))).rejects.toBe(down), clock.advance(11_000)]);
+});

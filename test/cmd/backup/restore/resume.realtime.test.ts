@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DatabaseNotFoundError } from '../../../../api/index.ts';
 import { loadExpiresAt, loadIdleMs } from '../../../../api/model/index.ts';
+import { SystemClock } from '../../../../base/system.ts';
 import { journalLimits } from '../../../../cmd/backup/restore/journal.ts';
 import { BackupError } from '../../../../storage/backup/index.ts';
 import { DirectoryStore } from '../../../../storage/backup/stores/directory-store.ts';
@@ -59,6 +60,19 @@ async function storeFull(index: number) {
   return store;
 }
 
+/** Each pause of up to a second ends at once. */
+function hurriedClock() {
+  const [clock, real] = [new SystemClock(), new SystemClock()];
+  let skippedMs = 0;
+  return Object.assign(clock, {
+    monotonic: () => real.monotonic() + skippedMs,
+    after(ms, task) {
+      if (ms > 1000) return real.after(ms, task);
+      return real.after(0, () => task((skippedMs += ms)));
+    },
+  });
+}
+
 async function restore(...args: readonly string[]) {
   [io, opened] = [new FakeIo(), []];
   const all = [
@@ -70,7 +84,9 @@ async function restore(...args: readonly string[]) {
     '--endpoint',
     addressOf('n1'),
   ];
-  const { code, stdout, stderr } = await runCommand(all, { io, openClient: () => client });
+  // The command waits through an outage before it fails.
+  const clock = failing ? hurriedClock() : new SystemClock();
+  const { code, stdout, stderr } = await runCommand(all, { io, clock, openClient: () => client });
   return { code, stderr, ...(code === 0 && JSON.parse(stdout)) };
 }
 
