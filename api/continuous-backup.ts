@@ -8,6 +8,14 @@ export const backupLimits = {
   periodMsMin: 1000,
 } as const;
 
+/** True if all are hardware keys of age. Their private keys need a plugin, so no command could read the backup. */
+export function hasOnlyHardwareKeys(recipients: readonly string[] = []): boolean {
+  return recipients.length > 0 && recipients.every((key) => /^age1tag(?:pq)?1/.test(key));
+}
+
+export const hardwareKeysProblem =
+  'Kvorum cannot read a backup that is encrypted only to hardware keys';
+
 /** A small object that a node writes to a target. Nodes that see each other's probes share the target. */
 export type BackupProbe = {
   readonly target: string;

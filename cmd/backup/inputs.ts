@@ -1,5 +1,6 @@
 /** Reads the places and keys that `backup` commands are given. */
 import { once } from 'node:events';
+import { hardwareKeysProblem, hasOnlyHardwareKeys } from '../../api/index.ts';
 import {
   BackupError,
   findDirectoryRisks,
@@ -114,6 +115,10 @@ async function readRecipients(
       recipients.add(key);
     }
   }
+  if (hasOnlyHardwareKeys([...recipients]))
+    throw new UsageError(
+      `--encrypt-to: ${hardwareKeysProblem}; add a key from kvorum backup keygen`,
+    );
   return [...recipients];
 }
 

@@ -1,5 +1,5 @@
 /** Decides the setting of `backup start`. Only an explicit option shortens the retention or ends encryption. */
-import { backupLimits } from '../../../api/index.ts';
+import { backupLimits, hardwareKeysProblem, hasOnlyHardwareKeys } from '../../../api/index.ts';
 import type { BackupStatus, TargetReport } from '../../../api/index.ts';
 import type { BackupSetting } from '../../../api/model/index.ts';
 import { parseDuration } from '../../input/duration.ts';
@@ -63,6 +63,8 @@ export function completeSetting(
       'earlier backups are encrypted, and these would not be; pass --encrypt-to or --no-encrypt',
     );
   }
+  if (hasOnlyHardwareKeys(recipients))
+    missing.push(`${hardwareKeysProblem}; pass --encrypt-to with a key from kvorum backup keygen`);
   return { setting: { everyMs, keepMs, recipients }, missing };
 }
 

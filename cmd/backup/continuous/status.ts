@@ -1,5 +1,5 @@
 /** Shows the state of continuous backup, for people and as JSON. */
-import type { BackupStatus } from '../../../api/index.ts';
+import { hardwareKeysProblem, hasOnlyHardwareKeys, type BackupStatus } from '../../../api/index.ts';
 import { formatVersionstamp, versionstampAt, type BackupPoint } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import { formatBytes } from '../../../base/format.ts';
@@ -37,6 +37,7 @@ export function describeBackup(backup: BackupStatus | undefined): readonly strin
       const end = until === undefined ? 'until a full backup has finished' : `to ${timeOf(until)}`;
       return `  gap from ${start} ${end}`;
     }),
+    ...(hasOnlyHardwareKeys(backup.recipients) ? [`WARNING ${hardwareKeysProblem}`] : []),
     ...(problem === undefined
       ? []
       : [`WARNING backup fails since ${timeOf({ timeMs: problem.sinceMs })}: ${problem.message}`]),

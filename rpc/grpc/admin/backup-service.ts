@@ -3,6 +3,8 @@ import {
   DatabaseMovingError,
   DatabaseNotFoundError,
   GroupConflictError,
+  hardwareKeysProblem,
+  hasOnlyHardwareKeys,
   InvalidRequestError,
   OverloadedError,
 } from '../../../api/index.ts';
@@ -145,6 +147,8 @@ async function keep(
   for (const recipient of recipients)
     if (!(await isRecipient(recipient)))
       throw new InvalidRequestError('a recipient is not a valid public age key');
+  if (hasOnlyHardwareKeys(recipients))
+    throw new InvalidRequestError(`${hardwareKeysProblem}. Add another recipient.`);
   const kept = await backups
     .begin({ recipients, database: database || undefined, isContinuous: false })
     .catch((error: unknown) => {

@@ -1,6 +1,6 @@
 /** The Admin service's calls for continuous backup. Any node serves them. */
 import { isAbsolute } from 'node:path';
-import { backupLimits } from '../../../api/index.ts';
+import { backupLimits, hardwareKeysProblem, hasOnlyHardwareKeys } from '../../../api/index.ts';
 import type { ClusterCatalog, ContinuousBackupPort } from '../../../service/index.ts';
 import { isCount, type MonotonicMs } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
@@ -70,6 +70,7 @@ function decodeSetting(request: wire.StartBackupRequest): BackupSetting {
     recipients.every((recipient) => /^age1[\da-z]+$/.test(recipient)),
     'A recipient must be a public age key, which begins with "age1".',
   );
+  requireValid(!hasOnlyHardwareKeys(recipients), `${hardwareKeysProblem}. Add another recipient.`);
   return { target: requireTarget(target), everyMs, keepMs, recipients };
 }
 

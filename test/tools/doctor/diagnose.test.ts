@@ -241,6 +241,11 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     cluster().set('n1', { backup: { ...backup, gaps: [{ after: point, until: point }] } }),
     'note BACKUP_GAP',
   ],
+  [
+    'a backup to a hardware key',
+    cluster().set('n1', { backup: { ...backup, recipients: ['age1tagpq1q'] } }),
+    'critical BACKUP_UNREADABLE',
+  ],
   ['a failing backup', cluster().set('n1', failingFor(60_000)), 'warning BACKUP_FAILS'],
   ['a long failing backup', cluster().set('n1', failingFor(2 * hourMs)), 'critical BACKUP_FAILS'],
   ['three regions', world({ leaderRegions: ['us', 'eu'], readLeaseRegions: ['us', 'eu', 'asia'] })],

@@ -1,5 +1,5 @@
 /** Could the data be restored if the whole cluster were lost? */
-import type { BackupStatus } from '../../../api/index.ts';
+import { hardwareKeysProblem, hasOnlyHardwareKeys, type BackupStatus } from '../../../api/index.ts';
 import { typedWord } from '../../../base/typed-word.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
@@ -14,7 +14,24 @@ const failingMsMax = hourMs;
 
 export function checkBackup(view: ClusterView): readonly Finding[] {
   const backup = backupOf(view);
-  return backup === undefined ? checkSaved(view) : checkContinuous(backup, view);
+  if (backup === undefined) return checkSaved(view);
+  return [...checkKeys(backup), ...checkContinuous(backup, view)];
+}
+
+/** A setting from release 0.6.0 or earlier may have only such keys. */
+function checkKeys({ target, recipients }: BackupStatus): readonly Finding[] {
+  if (!hasOnlyHardwareKeys(recipients)) return [];
+  return [
+    {
+      code: 'BACKUP_UNREADABLE',
+      severity: 'critical',
+      nodes: [],
+      problem: `${hardwareKeysProblem}, as the backup to ${target} is`,
+      remedy: 'Make a key with kvorum backup keygen. The leader takes a full backup for that key:',
+      command: `kvorum backup start ${typedWord(target)} --encrypt-to KEY`,
+      runbook: 'the-backup-is-unreadable',
+    },
+  ];
 }
 
 /** Nodes remember `kvorum backup save` only until they restart. */

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { decodeStatusResponse, encodeStatus, BackupTargetError } from '../../../../api/index.ts';
 import { asLogIndex } from '../../../../base/brand.ts';
+import { generateKey } from '../../../../storage/backup/index.ts';
 import { FakeClient } from '../../fake-client.ts';
 import { addressOf, idOf, sampleLeader, sampleStatus } from '../../node-status.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
@@ -295,4 +296,28 @@ test.each([
   client.continuousBackup.probe.mockResolvedValue({ nodeIds: names.map(idOf), report });
   const { code, stderr } = await run(`backup start /b ${args}`, client);
   expect([code, stderr]).toEqual([expected, expect.stringMatching(message)]);
+});
+
+const hardwareKey = 'age1tag1q0g5r4xmzym7vp6ah5llrlndpxyglmlx5xf2qsyxvtqg6jmy4hhy77eq5vl';
+
+test('a hardware key is accepted only beside a key that a restore can use', async () => {
+  const client = cluster();
+  for (const command of ['start /b', 'save -']) {
+    const { code, stderr } = await run(`backup ${command} --encrypt-to ${hardwareKey}`, client);
+    expect([code, stderr]).toEqual([2, expect.stringContaining('only to hardware keys')]);
+  }
+  const { recipient } = await generateKey();
+  await run(`backup start /b --encrypt-to ${hardwareKey} --encrypt-to ${recipient}`, client);
+  expect(client.continuousBackup.start.mock.calls).toMatchObject([
+    [{ recipients: [hardwareKey, recipient] }],
+  ]);
+});
+
+test('status reports a setting with only hardware keys, and start does not keep that setting', async () => {
+  const client = cluster();
+  const before = { ...backup, recipients: [hardwareKey] };
+  client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup: before });
+  expect((await run('status', client)).stdout).toContain('only to hardware keys');
+  expect((await run('backup start s3://b/p', client)).stderr).toContain('only to hardware keys');
+  expect(client.continuousBackup.start).not.toHaveBeenCalled();
 });
