@@ -29,6 +29,7 @@ export async function chooseUrl(
         ? undefined
         : valueOf('--source-wait', parseDuration(raw.sourceWait)),
     onWait: (text: string) => run.note(text),
+    environment: io.environment,
     clock,
   };
   return { name: url.origin + url.pathname, open: async () => await openUrl(url, options) };

@@ -106,6 +106,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   ],
   'api/tagged-json': ['api/values', 'base', 'api/model'],
   'tools/transfer': [
+    'net',
     'protos',
     'protos/gen',
     'api/tagged-json',

@@ -12,6 +12,7 @@ export type ConnectRequest = {
 
 export type Metadata = ConnectRequest & {
   readonly databaseId: string;
+  readonly isKvorum: boolean;
   /** Unix time. Infinite if the server gives none. */
   readonly expiresAtMs: number;
 };
@@ -24,7 +25,7 @@ export function parseMetadata(body: Buffer, url: URL): Metadata {
   } catch {
     throw notKvConnect('its response is not JSON');
   }
-  const { version, databaseId, token, endpoints, expiresAt } = fieldsOf(metadata);
+  const { version, databaseId, token, endpoints, expiresAt, kvorum } = fieldsOf(metadata);
   const all: readonly unknown[] = Array.isArray(endpoints) ? endpoints : [];
   const path = all.map(fieldsOf).find(({ consistency }) => consistency === 'strong')?.['url'];
   const isValid =
@@ -47,6 +48,7 @@ export function parseMetadata(body: Buffer, url: URL): Metadata {
     url: resolveSafely(`${path.replace(/\/$/, '')}/snapshot_read`, url),
     headers: { ...common, ...database },
     databaseId,
+    isKvorum: kvorum !== undefined,
     expiresAtMs: Number.isNaN(expiresAtMs) ? Infinity : expiresAtMs,
   };
 }

@@ -3,6 +3,7 @@ import { abortable } from '../../../base/abortable-fetch.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { startTimeout } from '../../../base/timeouts.ts';
+import type { EnvironmentAgent } from '../../../net/proxy/index.ts';
 import { TransferError } from '../errors.ts';
 import { shorten } from '../item.ts';
 import { fieldsOf, notKvConnect, type ConnectRequest } from './metadata.ts';
@@ -20,11 +21,25 @@ export type Response = {
   readonly retryAfterMs?: number;
 };
 
+type Options = {
+  readonly clock: Clock;
+  readonly silenceMs: number;
+  readonly signal: AbortSignal;
+  /** Undefined for a direct request. */
+  readonly proxy?: EnvironmentAgent | undefined;
+};
+
+type Head = {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly body: AsyncIterable<Uint8Array> | null;
+};
+
 /** Rejects only if a retry cannot help. */
 export async function post(
-  { url, headers }: ConnectRequest,
+  request: ConnectRequest,
   body: Uint8Array,
-  { clock, silenceMs, signal }: { clock: Clock; silenceMs: number; signal: AbortSignal },
+  { clock, silenceMs, signal, proxy }: Options,
 ): Promise<Response> {
   signal.throwIfAborted();
   const end = new AbortController();
@@ -33,18 +48,10 @@ export async function post(
   let timer = startTimeout(clock, silenceMs, onSilence);
   signal.addEventListener('abort', onAbort);
   try {
-    const response = await fetch(url, {
-      method: 'POST',
-      headers: { ...headers, 'user-agent': 'kvorum' },
-      body,
-      signal: end.signal,
-      redirect: 'manual',
-      ...abortable,
-    });
-    const stream: AsyncIterable<Uint8Array> | null = response.body;
+    const response = await send(request, body, { proxy, signal: end.signal });
     const chunks: Uint8Array[] = [];
     let length = 0;
-    for await (const chunk of stream ?? []) {
+    for await (const chunk of response.body ?? []) {
       timer.cancel();
       timer = startTimeout(clock, silenceMs, onSilence);
       length += chunk.length;
@@ -63,7 +70,7 @@ export async function post(
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof TransferError) throw error;
-    const cause = fieldsOf(error)['cause'] ?? error;
+    const cause: unknown = end.signal.reason ?? fieldsOf(error)['cause'] ?? error;
     const reason = briefReasonOf(cause);
     if (/^UNABLE_TO_|SELF_SIGNED_CERT|^CERT_SIGNATURE/.test(String(fieldsOf(cause)['code']))) {
       const advice = "set NODE_EXTRA_CA_CERTS to the PEM file of the source's CA";
@@ -74,6 +81,23 @@ export async function post(
     timer.cancel();
     signal.removeEventListener('abort', onAbort);
   }
+}
+
+/** `fetch` speaks HTTP/2 too, but takes no agent. */
+async function send(
+  { url, headers }: ConnectRequest,
+  body: Uint8Array,
+  { proxy, signal }: Pick<Options, 'proxy' | 'signal'>,
+): Promise<Head> {
+  const options = { method: 'POST', headers: { ...headers, 'user-agent': 'kvorum' }, signal };
+  if (proxy === undefined)
+    return await fetch(url, { ...options, body, redirect: 'manual', ...abortable });
+  const response = await proxy.send(url, options, body);
+  const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [
+    name,
+    String(value),
+  ]);
+  return { status: response.statusCode ?? 0, headers: new Headers(fields), body: response };
 }
 
 /** The header has seconds, or a time on the server's clock. */

@@ -1,6 +1,8 @@
 /** Reads from any KV Connect server, through outages and changes of its endpoints (M-1). Reads may run concurrently. */
 import { setMaxListeners } from 'node:events';
 import { fieldsMax } from '../../../api/index.ts';
+import { reasonOf } from '../../../base/errors.ts';
+import type { EnvironmentAgent } from '../../../net/proxy/index.ts';
 import { SnapshotRead, SnapshotReadOutput } from '../../../protos/gen/datapath.ts';
 import { BoundedReader } from '../../../protos/message-reader.ts';
 import { invalidSource, TransferError } from '../errors.ts';
@@ -20,7 +22,12 @@ const readStatuses = { success: 1, disabled: 2 };
 /** Deno Deploy counts each read in units of this size. */
 const readUnitBytes = 4096;
 
-export type ServerOptions = OutageOptions & { readonly token: string; readonly timeoutMs: number };
+export type ServerOptions = OutageOptions & {
+  readonly token: string;
+  readonly timeoutMs: number;
+  /** Has the proxy variables. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+};
 
 export type Range = { readonly start: Uint8Array; readonly end: Uint8Array };
 
@@ -35,6 +42,7 @@ export class ConnectServer {
   #session: Session | undefined;
   #exchange: Promise<Session> | undefined;
   #databaseId: string | undefined;
+  #agent: EnvironmentAgent | undefined;
 
   constructor(url: URL, options: ServerOptions) {
     this.#url = url;
@@ -46,6 +54,12 @@ export class ConnectServer {
   /** Like `read`, rejects with `TransferError`. */
   async findDatabaseId(): Promise<string> {
     return (await this.#currentSession()).databaseId;
+  }
+
+  /** True if the source is behind a proxy, and has said through that proxy that it is no Kvorum. */
+  async isForeignBehindProxy(): Promise<boolean> {
+    const proxy = await this.#proxyFor(this.#url);
+    return proxy !== undefined && !(await this.#currentSession()).isKvorum;
   }
 
   /** Returns the first entries of the range, from a strong read. The limit halves at each failure, and the last is returned too. */
@@ -80,6 +94,7 @@ export class ConnectServer {
   /** Fails the reads in flight. */
   close(): void {
     this.#closed.abort();
+    this.#agent?.destroy();
   }
 
   async #currentSession(): Promise<Session> {
@@ -96,7 +111,11 @@ export class ConnectServer {
       await this.#outage.wait(this.#closed.signal);
       const hasToken = url.origin === this.#url.origin;
       const authorization = hasToken && { authorization: `Bearer ${token}` };
-      const headers = { 'content-type': 'application/json', ...authorization };
+      const headers = {
+        'content-type': 'application/json',
+        'kvorum-identify': '1',
+        ...authorization,
+      };
       const response = await this.#post({ url, headers }, body);
       const { status, location } = response;
       if (status === 200) {
@@ -122,9 +141,21 @@ export class ConnectServer {
   async #post(request: ConnectRequest, body: Uint8Array): Promise<Response> {
     const { clock, timeoutMs } = this.#options;
     const silenceMs = Math.max(timeoutMs, silenceMsMin);
-    const response = await post(request, body, { clock, silenceMs, signal: this.#closed.signal });
+    const [proxy, { signal }] = [await this.#proxyFor(request.url), this.#closed];
+    const response = await post(request, body, { clock, silenceMs, signal, proxy });
     this.#outage.hasResponded ||= response.status !== 0;
     return response;
+  }
+
+  async #proxyFor(url: URL): Promise<EnvironmentAgent | undefined> {
+    const proxies = await import('../../../net/proxy/index.ts');
+    const { environment = {} } = this.#options;
+    this.#agent ??= new proxies.EnvironmentAgent(environment, { keepAlive: true });
+    try {
+      return this.#agent.hasProxyFor(url) ? this.#agent : undefined;
+    } catch (error) {
+      throw new TransferError('SOURCE_UNREACHABLE', reasonOf(error));
+    }
   }
 
   #count(entries: readonly Entry[]): void {
