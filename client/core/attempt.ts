@@ -97,7 +97,7 @@ export async function requireConnection(
 function unreachable({ endpoint, connectError }: ClientChannel): KvorumCallError {
   return new KvorumCallError(connectError?.message ?? `no connection to ${endpoint}`, {
     code: connectError?.code ?? 'UNREACHABLE',
-    retryable: true,
+    retryable: connectError?.code !== 'PERMISSION_DENIED',
     outcome: 'not-applied',
     grpcCode: grpcCodes.UNAVAILABLE,
     endpoint,

@@ -95,6 +95,7 @@ const localFailures = {
   DEADLINE_EXCEEDED: [grpcCodes.DEADLINE_EXCEEDED, false],
   UPGRADE_REQUIRED: [grpcCodes.FAILED_PRECONDITION, false],
   UNAUTHENTICATED: [grpcCodes.UNAUTHENTICATED, false],
+  PERMISSION_DENIED: [grpcCodes.PERMISSION_DENIED, false],
   TOKEN_UNAVAILABLE: [grpcCodes.UNAVAILABLE, true],
   DATABASE_NOT_FOUND: [grpcCodes.NOT_FOUND, false],
 } as const;

@@ -6,8 +6,9 @@ import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { isClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isError, toObject } from '../../base/realms.ts';
-import { ConnectError, HandshakeError, withinMs } from '../../net/index.ts';
+import { ConnectError, HandshakeError, NetworkDeniedError, withinMs } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
+import { notApplied } from '../core/errors.ts';
 import { NotHttp2Error, openSession } from './web-session.ts';
 
 /** As in Deno. A server that has accepted the connection is there, however slow it is. */
@@ -72,6 +73,8 @@ export async function discover(
     return isOldNode ? found : anotherServer(url);
   } catch (error) {
     if (!(error instanceof ConnectError)) throw error;
+    if (error instanceof NetworkDeniedError)
+      throw notApplied(error.code, error.message, url.origin);
     if (error instanceof NotHttp2Error) return { kind: 'other', reason: error.message };
     const isDenied = isError(error.cause) && error.cause.name === 'NotCapable';
     const isFinal = isDenied || error instanceof HandshakeError;

@@ -10,6 +10,7 @@ import { within } from '../../base/waits.ts';
 import {
   Connection,
   HandshakeError,
+  NetworkDeniedError,
   parseEndpoint,
   withinMs,
   type ClientConnection,
@@ -178,6 +179,7 @@ export class Link {
       if (!(error instanceof KvorumError) && !abortDial.signal.aborted) throw error;
       const isReported =
         error instanceof HandshakeError ||
+        error instanceof NetworkDeniedError ||
         error instanceof ForeignEndpointError ||
         error instanceof UnservedEndpointError;
       this.#connectError = isReported ? error : undefined;

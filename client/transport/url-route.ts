@@ -73,7 +73,13 @@ export async function findRoute(options: RouteOptions, clock: Clock): Promise<Ro
     round += 1;
     throw failure;
   };
-  return await retry(clock, { attempt, onFailure: (_, backoffMs) => backoffMs });
+  return await retry(clock, {
+    attempt,
+    onFailure(error, backoffMs) {
+      if (!error.retryable) throw error;
+      return backoffMs;
+    },
+  });
 }
 
 class Router {

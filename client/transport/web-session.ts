@@ -11,6 +11,7 @@ import {
   explainHandshake,
   failIfMoved,
   HandshakeError,
+  NetworkDeniedError,
 } from '../../net/index.ts';
 import type { Endpoint, TlsTrust } from '../../net/index.ts';
 
@@ -84,6 +85,7 @@ function deferEndAtGoaway(session: ClientHttp2Session): void {
 
 function explain({ origin, protocol }: URL, error: Error): ConnectError {
   const code = String(Reflect.get(error, 'code') ?? '');
+  if (code === 'ERR_ACCESS_DENIED') return new NetworkDeniedError(origin);
   if (/^ERR_HTTP2_ERROR|NO_APPLICATION_PROTOCOL/.test(code)) {
     return new NotHttp2Error(`${origin} does not speak HTTP/2`, { cause: error });
   }

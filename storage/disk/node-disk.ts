@@ -12,6 +12,7 @@ import {
   fdatasync,
   fstat,
   fsync,
+  fsyncSync,
   link,
   lstat,
   mkdir,
@@ -120,6 +121,7 @@ export class NodeDisk implements Disk {
   }
 
   async makeDirectory(path: string): Promise<void> {
+    requireFsync(path);
     await this.#makeDirectory(path, 0o700);
   }
 
@@ -280,6 +282,20 @@ class NodeFile implements DiskFile {
       await settle('close', this.path, (done) => close(durableDescriptor, done));
     }
     await settle('close', this.path, (done) => close(this.#descriptor, done));
+  }
+}
+
+/** The permission model of Node.js disables every way to sync a directory. It does so before it looks at the descriptor. */
+function requireFsync(path: string): void {
+  if (!('permission' in process)) return;
+  try {
+    fsyncSync(2 ** 31 - 1);
+  } catch (cause) {
+    if (codeOf(cause) !== 'ERR_ACCESS_DENIED') return;
+    throw new IoError(
+      `cannot use ${path}: the permission model of Node.js disables fsync, without which a crash loses acknowledged writes. Run without --permission, or connect to a node in another process.`,
+      { path, cause },
+    );
   }
 }
 
