@@ -32,7 +32,12 @@ export { anonymousBounds, narrowQuota } from './socket/anonymous-limits.ts';
 export { ConnectionGate, type ConnectionCounts } from './socket/connection-gate.ts';
 export { locateMember, parseEndpoint } from './socket/endpoint.ts';
 export type { Endpoint } from './socket/endpoint.ts';
-export { ConnectError, HandshakeError, PeerProtocolError } from './socket/errors.ts';
+export {
+  ConnectError,
+  HandshakeError,
+  NetworkDeniedError,
+  PeerProtocolError,
+} from './socket/errors.ts';
 export type { Admit, Refuse, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
 export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { localLedger } from './socket/ledger.ts';

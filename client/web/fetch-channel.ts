@@ -157,8 +157,12 @@ export function fetchChannel(
     } catch (error) {
       if (error instanceof KvorumCallError || isControlFlow(error)) throw error;
       if (end.signal.aborted) throw end.signal.reason;
-      const { reason, isUnsent, isFinal } = diagnose(error, hasEverResponded ? '' : endpoint);
+      const { reason, isUnsent, isFinal, isDenied } = diagnose(
+        error,
+        hasEverResponded ? '' : endpoint,
+      );
       if (hasResponse || !isUnsent) throw failure(`did not respond: ${reason}`, undefined, error);
+      if (isDenied === true) throw notApplied('PERMISSION_DENIED', reason, endpoint, error);
       throw new KvorumCallError(`no connection to ${endpoint}: ${reason}`, {
         code: 'GRPC',
         retryable: hasOthers || !isFinal,

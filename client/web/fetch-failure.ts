@@ -8,6 +8,8 @@ type Diagnosis = {
   readonly isUnsent: boolean;
   /** The runtime refused the server's certificate or the request, so a retry would fail too. */
   readonly isFinal: boolean;
+  /** Node.js permits no connection, to any URL. */
+  readonly isDenied?: boolean;
 };
 
 const certificateCodes = /^(?:CERT_|UNABLE_TO_|ERR_TLS_CERT_)|SELF_SIGNED_CERT/;
@@ -33,6 +35,9 @@ export function diagnose(error: unknown, unproven = ''): Diagnosis {
     isUnsent: true,
     isFinal: true,
   });
+  const isDenied = code === 'ERR_ACCESS_DENIED';
+  if (isDenied || (isError(cause) && cause.name === 'NotCapable'))
+    return { ...refused('start the program with --allow-net'), isDenied };
   if (isUntrusted) return refused(certificateAdvice(`${code} ${reason}`));
   if (workerdCacheError.test(reason))
     return refused('omit the option cache: reads are fresh without it');

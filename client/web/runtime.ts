@@ -1,5 +1,5 @@
 /** What a `Kv` takes from a runtime that has only the web's APIs. */
-import { deserializeOrThrow, serialize, viewTypes } from '../../api/values/index.ts';
+import { deserializeOrThrow, serializeOwnBytes } from '../../api/values/index.ts';
 import { afterMessage, builtIn, realMonotonic, realTimers } from '../../base/real-time.ts';
 import { asMonotonicMs, asWallMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -43,7 +43,7 @@ export const random: Random = { next: () => Math.random() };
 /** Refuses to write what this or another runtime could not read. */
 export const codec: ValueCodec = {
   serialize(value) {
-    const bytes = serialize(value, viewTypes);
+    const bytes = serializeOwnBytes(value);
     deserializeOrThrow(bytes);
     return bytes;
   },

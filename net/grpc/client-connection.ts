@@ -9,12 +9,18 @@
 import { connect, type LookupFunction, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
+import { codeOf } from '../../base/errors.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { HeaderBlockReader } from '../http2/header-block.ts';
 import { Call, type CallEnd, type CallHandler } from './call.ts';
 import { ClientOutput } from './client-output.ts';
 import { formatAuthority, formatEndpoint, type Endpoint } from '../socket/endpoint.ts';
-import { ConnectError, HandshakeError, PeerProtocolError } from '../socket/errors.ts';
+import {
+  ConnectError,
+  HandshakeError,
+  NetworkDeniedError,
+  PeerProtocolError,
+} from '../socket/errors.ts';
 import {
   errorCode,
   frameBytesMax,
@@ -346,12 +352,14 @@ export class Connection {
     return failIfMoved(socket, { host, port }, lookup);
   }
 
-  /** Diagnoses a TLS problem if the connection ended before the peer sent anything. */
-  #explain(error?: Error): HandshakeError | undefined {
+  /** Diagnoses a missing permission or a TLS problem if the connection ended before the peer sent anything. */
+  #explain(error?: Error): ConnectError | undefined {
     const socket = this.#socket;
     const hasBegun = socket instanceof TLSSocket ? socket.authorized : socket.bytesRead > 0;
     if (this.#state !== 'opening' || hasBegun) return undefined;
-    const reason = explainHandshake(formatEndpoint(this.#endpoint), error);
+    const endpoint = formatEndpoint(this.#endpoint);
+    if (codeOf(error) === 'ERR_ACCESS_DENIED') return new NetworkDeniedError(endpoint);
+    const reason = explainHandshake(endpoint, error);
     return reason === undefined ? undefined : new HandshakeError(reason);
   }
 
@@ -615,7 +623,7 @@ export class Connection {
     this.#end(error.message, error);
   }
 
-  #end(reason: string, cause?: PeerProtocolError | HandshakeError): void {
+  #end(reason: string, cause?: PeerProtocolError | ConnectError): void {
     if (this.#state === 'closed') return;
     this.#drain(reason);
     this.#state = 'closed';

@@ -41,6 +41,31 @@ export class EnvironmentAgent extends Agent {
     return (this.#byScheme[scheme] ??= createProxyAgent(scheme, proxy, this.#options));
   }
 
+  /** Throws if the variable that applies is invalid. */
+  hasProxyFor({ protocol, hostname, port }: URL): boolean {
+    const [scheme, usualPort] =
+      protocol === 'https:' ? (['https', 443] as const) : (['http', 80] as const);
+    const target = { host: hostname.replaceAll(/^\[|\]$/g, ''), port: Number(port || usualPort) };
+    return findProxy(scheme, target, this.#environment) !== undefined;
+  }
+
+  /** Resolves when the head of the response has arrived. Follows no redirect. */
+  async send(
+    url: URL,
+    options: Pick<http.RequestOptions, 'method' | 'headers'> & { readonly signal: AbortSignal },
+    body?: Uint8Array,
+  ): Promise<http.IncomingMessage> {
+    const { signal } = options;
+    return await new Promise((resolve, reject) => {
+      // A request that has no socket yet reports an abort only once it gets one.
+      signal.addEventListener('abort', () => reject(new Error(reasonOf(signal.reason))));
+      (url.protocol === 'https:' ? https : http)
+        .request(url, { ...options, agent: this }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+  }
+
   override destroy(): void {
     super.destroy();
     for (const agent of Object.values(this.#byScheme)) agent.destroy();
@@ -82,13 +107,7 @@ export async function download(
   if (!/^https:/i.test(url) || !namesProxy(environment))
     return await fetch(url, { redirect: 'manual', signal });
   const agent = new EnvironmentAgent(environment, {});
-  const body = await new Promise<http.IncomingMessage>((resolve, reject) => {
-    // A request that has no socket yet reports an abort only once it gets one.
-    signal.addEventListener('abort', () => reject(new Error(reasonOf(signal.reason))));
-    https
-      .get(url, { agent, signal, headers: { 'user-agent': 'kvorum' } }, resolve)
-      .on('error', reject);
-  });
+  const body = await agent.send(new URL(url), { signal, headers: { 'user-agent': 'kvorum' } });
   return { status: body.statusCode ?? 0, body };
 }
 

@@ -24,3 +24,13 @@ export class HandshakeError extends ConnectError {
   override readonly name = 'HandshakeError';
   override readonly code = 'HANDSHAKE_FAILED';
 }
+
+/** The permission model of Node.js forbids all connections, so no other endpoint or later attempt can succeed. */
+export class NetworkDeniedError extends ConnectError {
+  override readonly name = 'NetworkDeniedError';
+  override readonly code = 'PERMISSION_DENIED';
+
+  constructor(endpoint: string) {
+    super(`no permission to connect to ${endpoint}; start Node.js with --allow-net`);
+  }
+}

@@ -15,7 +15,10 @@ export type UrlOptions = ServerOptions & { readonly prefix: Uint8Array; readonly
 /** A Kvorum is read through its own calls at the URL, which have what KV Connect lacks. */
 export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   const { token, timeoutMs, clock, prefix, notes } = options;
-  const connected = openKvConnect(url, options);
+  const server = new ConnectServer(url, options);
+  const connected = openKvConnect(url, options, server);
+  // Kvorum's own calls use no proxy. A firewall that drops them would only delay the command.
+  if (await server.isForeignBehindProxy()) return connected;
   const find = (): ReturnType<typeof findRoute> =>
     findRoute({ urls: [url], named: [], token, timeoutMs }, clock);
   let route = await find();
@@ -68,10 +71,13 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   return { name, identify, isRepeatable: false, read, readAfter: read, close };
 }
 
-export function openKvConnect(url: URL, options: UrlOptions): Required<Omit<Source, 'position'>> {
+export function openKvConnect(
+  url: URL,
+  options: UrlOptions,
+  server = new ConnectServer(url, options),
+): Required<Omit<Source, 'position'>> {
   const { prefix, notes } = options;
   const name = url.origin + url.pathname;
-  const server = new ConnectServer(url, options);
   const [first, end] = rangeOf(prefix);
   const read = async function* (start: Uint8Array, cuts?: readonly Cut[]): SourcePages {
     let isFirst = start === first;
