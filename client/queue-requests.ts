@@ -197,6 +197,7 @@ export class QueueRequests<T> {
       const { messages } = await this.#run(options, (queues) =>
         queues.receive({
           waitMs: Math.max(leftMs, receiveWaitMsMin),
+          repeats: true,
           ...request,
         }),
       );

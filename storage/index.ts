@@ -198,6 +198,7 @@ export type { PageOf, StoredMessage } from './kv/queue/queue-reader.ts';
 export {
   attemptsOfMessage,
   decodeQueuedMessage,
+  isLastAttempt,
   leaseOfMessage,
 } from './kv/queue/queued-message.ts';
 export type { QueuedMessage } from './kv/queue/queued-message.ts';

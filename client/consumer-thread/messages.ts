@@ -36,6 +36,7 @@ export type Request =
   | { readonly kind: 'settle'; readonly offer: bigint; readonly outcome: MessageOutcome }
   | { readonly kind: 'want' | 'resume'; readonly count: number }
   | { readonly kind: 'stop' }
+  | { readonly kind: 'pong' }
   /** See exit.ts. `released` has the ids from `releasedAtExit`. */
   | { readonly kind: 'exit'; readonly released: readonly string[]; readonly countdown: Countdown };
 
@@ -47,6 +48,8 @@ export type Report =
       readonly delivery: Uint8Array;
     }
   | { readonly kind: 'paused' }
+  /** Asks for a `pong`, which a blocked program cannot send. */
+  | { readonly kind: 'ping' }
   | { readonly kind: 'outage'; readonly attempt: FailedAttempt | undefined }
   | { readonly kind: 'needsToken'; readonly refusal: TokenRefusal | undefined }
   | { readonly kind: 'probed'; readonly isReached: boolean }

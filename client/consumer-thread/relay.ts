@@ -30,7 +30,10 @@ export class Relay {
   #awaited: number;
   #want: ((count: number) => void) | undefined;
   #isChecking = false;
-  #hasHadOrdered = false;
+  /** An ordered message or a last attempt may be on its way, which an abrupt exit would delay or lose. */
+  #mustLeave = false;
+  /** Ends the wait for each ping, in order. A blocked program has at most one ping for each call to a node. */
+  readonly #pongs: (() => void)[] = [];
   /** Since the last settlement. Each doubles the wait, so that a program whose every turn is slow still gets messages. */
   #withdrawals = 0;
 
@@ -46,12 +49,14 @@ export class Relay {
       ...options,
       ...(awaited !== undefined && { pull: { count: () => this.#awaited, onNode } }),
       signal: this.#stopping.signal,
+      ping: () => this.#ping(),
       handle: (message, delivery) => this.#offer(message, delivery),
     });
   }
 
   take(request: Request): void {
     if (request.kind === 'stop') this.#stopping.abort();
+    else if (request.kind === 'pong') this.#pongs.shift()?.();
     else if (request.kind === 'exit') this.#exit(request);
     else if (request.kind === 'settle') {
       this.#withdrawals = 0;
@@ -68,8 +73,7 @@ export class Relay {
   /** The handlers die with the process, so their attempts have failed. */
   #exit({ released, countdown }: Request & { kind: 'exit' }): void {
     this.#stopping.abort();
-    // An idle consumer delays the exit only if an ordered message may be on its way.
-    if (this.handlers.isDone() && !this.#hasHadOrdered) countDown(countdown);
+    if (this.handlers.isDone() && !this.#mustLeave) countDown(countdown);
     else this.countdown = countdown;
     const ids = new Set(released);
     const untaken = Atomics.load(this.#nextOffer, 0);
@@ -77,9 +81,17 @@ export class Relay {
       this.#settle(offer, offer >= untaken || ids.has(id) ? 'released' : disconnected);
   }
 
+  #ping(): Promise<void> {
+    this.#mustLeave = true;
+    this.#deps.report({ kind: 'ping' });
+    return new Promise((resolve) => {
+      this.#pongs.push(resolve);
+    });
+  }
+
   #offer({ payload, ...fields }: QueueMessage, delivery: Uint8Array): Promise<MessageOutcome> {
     const offer = this.#offerCount++;
-    this.#hasHadOrdered ||= fields.orderingKey !== undefined;
+    this.#mustLeave ||= fields.orderingKey !== undefined;
     this.#awaited = Math.max(0, this.#awaited - 1);
     // Copies, because a view is cloned with its whole buffer.
     const message = { ...fields, payload: new Uint8Array(payload) };

@@ -103,6 +103,7 @@ export class ConsumerThread {
         const take = (report: Report): void => {
           if (report.kind === 'offer') void onOffer(report);
           else if (report.kind === 'needsToken') onNeedsToken(report);
+          else if (report.kind === 'ping') send({ kind: 'pong' });
           else if (report.kind === 'outage') onOutage?.(report.attempt);
           else if (report.kind === 'paused') send({ kind: 'resume', count: pull?.count() ?? 0 });
           else if (report.kind === 'ended' && report.failure)

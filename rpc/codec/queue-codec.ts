@@ -89,6 +89,7 @@ export function toReceive(
       held: [],
       consumerId: '',
       callNumber: 0,
+      acceptsPings: false,
     }),
   };
 }

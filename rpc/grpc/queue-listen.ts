@@ -77,6 +77,9 @@ export class ListenSession {
   #hasEnded = false;
   /** When the client revoked its credit; undefined if it has granted more since. */
   #revokedAt: number | undefined;
+  #acceptsPings = false;
+  /** The client has one ping at a time, or a late pong would count for a later ping. */
+  #awaitsPong = false;
   readonly #wakeup: Wakeup;
   #resumeReading: (() => void) | undefined;
 
@@ -152,10 +155,10 @@ export class ListenSession {
   }
 
   #take(request: wire.ListenRequest): Promise<void> | undefined {
-    const { subscribe, settle, want, giveBack, extend } = request;
+    const { subscribe, settle, want, giveBack, extend, pong } = request;
     requireValid(
-      (subscribe ?? settle ?? want ?? giveBack ?? extend) !== undefined,
-      'The request sets neither subscribe, settle, extend, want nor give_back.',
+      (subscribe ?? settle ?? want ?? giveBack ?? extend ?? pong) !== undefined,
+      'The request sets neither subscribe, settle, extend, want, give_back nor pong.',
     );
     if (subscribe) {
       this.#subscribe(subscribe);
@@ -179,6 +182,9 @@ export class ListenSession {
       if (want.count === 0) this.#respond({ noMore: {} });
     } else if (giveBack) {
       this.#deps.hub.giveBack(consumer, requireDeliveries('deliveries', giveBack.deliveries));
+    } else if (pong) {
+      this.#awaitsPong = false;
+      this.#deps.hub.pong(consumer);
     } else if (extend) {
       const deliveries = requireDeliveries('deliveries', extend.deliveries);
       return this.#extend(deliveries.length > 0 ? deliveries : consumer.deliveries);
@@ -205,7 +211,8 @@ export class ListenSession {
     const { inFlightMax, claimMs } = subscription;
     const { slot } = this.#call;
     const onUpdate = (): void => this.#wakeup.wake();
-    this.#consumer = this.#deps.hub.begin({ slot, onUpdate, ...subscription });
+    const startsInTurn = (this.#acceptsPings = subscribe.acceptsPings);
+    this.#consumer = this.#deps.hub.begin({ slot, onUpdate, startsInTurn, ...subscription });
     this.#respond({ subscribed: { maxInFlight: inFlightMax, leaseMs: claimMs } });
   }
 
@@ -272,7 +279,16 @@ export class ListenSession {
     const lapsed = consumer.takeLapsed();
     if (lapsed.length > 0) return { lapsed: { deliveries: [...lapsed] } };
     const messages = takeMessages(consumer, this.#deps);
-    return messages.length === 0 ? undefined : { delivered: { messages } };
+    return messages.length === 0 ? this.#nextPing(consumer) : { delivered: { messages } };
+  }
+
+  /** This node responds for a client that accepts no pings. */
+  #nextPing(consumer: QueueConsumer): wire.IListenResponse | undefined {
+    if (consumer.ping === undefined || this.#awaitsPong) return undefined;
+    this.#awaitsPong = this.#acceptsPings;
+    if (this.#acceptsPings) return { ping: {} };
+    this.#deps.hub.pong(consumer);
+    return undefined;
   }
 
   async #wait(until: number): Promise<void> {

@@ -44,7 +44,7 @@ export async function poll(
   const onEnd = (given: readonly Uint8Array[]): void => {
     if (given.length > 0) void keepLeases(given, slot, deps);
   };
-  const options = { ...subscription, slot, held };
+  const options = { ...subscription, slot, held, startsInTurn: true, repeats: true };
   return {
     messages: await consumeOnce(options, { until, caller, requireSame, giveBack, onEnd }, deps),
   };
@@ -62,7 +62,7 @@ export async function receive(
   const latest = now + 0.9 * (deadline - now);
   const until = Math.min(now + waitMs, latest);
   const messages = await consumeOnce(
-    { slot, ...subscription },
+    { slot, repeats: request.repeats, ...subscription },
     { until, latest, caller, requireSame },
     deps,
   );
@@ -78,7 +78,12 @@ export async function receive(
 
 /** Returns the first messages that arrive before `until`. `onEnd` gets all that the client holds, also on failure. */
 async function consumeOnce(
-  options: Subscription & { readonly slot: Slot },
+  options: Subscription & {
+    readonly slot: Slot;
+    readonly startsInTurn?: boolean;
+    /** See `repeats` in ReceiveRequest. */
+    readonly repeats: boolean;
+  },
   call: Pick<PollCall, 'caller' | 'requireSame'> & {
     readonly until: number;
     /** Replaces `until` while messages are on their way: a slow commit must not make a full queue seem empty. */
@@ -93,7 +98,7 @@ async function consumeOnce(
   requireServing(deps);
   requireSame();
   const wakeup = new Wakeup(clock);
-  const consumer = hub.begin({ onUpdate: () => wakeup.wake(), ...options });
+  const consumer = hub.begin({ onUpdate: () => wakeup.wake(), isPoll: true, ...options });
   // A message that is taken for a client that has left would wait out its lease, and lose an attempt.
   const hasLeft = (): boolean => caller?.isCancelled === true;
   if (caller !== undefined) caller.onCancelled = () => wakeup.wake();
@@ -103,6 +108,11 @@ async function consumeOnce(
     let messages = takeMessages(consumer, deps);
     const leftMs = (): number => (consumer.awaitsLeases ? latest : until) - clock.monotonic();
     while (messages.length === 0 && options.wanted > 0 && leftMs() > 0) {
+      if (consumer.ping !== undefined) {
+        // The client may have frozen during the wait. Its next call counts as the pong.
+        if (options.repeats || !consumer.ping.isAlone) break;
+        hub.pong(consumer);
+      }
       await wakeup.wait(Math.max(1, leftMs()));
       if (hasLeft()) break;
       requireServing(deps);

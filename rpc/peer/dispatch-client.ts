@@ -127,6 +127,7 @@ function itemsOf(request: DispatchRequest): readonly (Uint8Array | string)[] {
     case 'end':
       return request.given;
     case 'grant':
+    case 'pong':
       return [];
     default:
       return assertNever(request);

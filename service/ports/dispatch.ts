@@ -17,7 +17,11 @@ export type DispatchRequest =
       readonly held: readonly Uint8Array[];
       /** Set only if `held` has all that the client holds. */
       readonly identity?: ConsumerIdentity | undefined;
+      /** As in `pong` if the client has just called, and otherwise 0. Undefined from release 0.6.0, which knows no ping. */
+      readonly readyCount?: number | undefined;
     }
+  /** Responds to a ping. The consumer starts `readyCount` messages at once. */
+  | { readonly kind: 'pong'; readonly consumer: number; readonly readyCount: number }
   /** Grants credit for `count` more messages. 0 revokes all credit. */
   | { readonly kind: 'grant'; readonly consumer: number; readonly count: number }
   /** Returns unprocessed deliveries, for other consumers to receive. */
@@ -62,16 +66,20 @@ export type ConsumerEnd = {
   readonly isMoving: boolean;
 };
 
+/** Asks for a `pong` (A-22). `isAlone` if no other consumer has wanted the queue's messages since this consumer began. */
+export type Ping = { readonly isAlone: boolean };
+
 export type DispatchEvent =
   | {
       /**
        * Assigns deliveries to a consumer. A node has the messages once it has applied `appliedIndex`. Without deliveries, it
-       * announces ordered messages whose leases are being committed.
+       * is a ping, or announces ordered messages whose leases are being committed.
        */
       readonly kind: 'handOut';
       readonly consumer: number;
       readonly deliveries: readonly Uint8Array[];
       readonly appliedIndex: LogIndex;
+      readonly ping?: Ping | undefined;
     }
   /** `failed` lists the positions of the deliveries that have no claim. */
   | {

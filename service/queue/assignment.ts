@@ -13,6 +13,7 @@ import type {
   Leadership,
 } from './dispatch-state.ts';
 import { QueueFeed, type FoundMessage } from './feed.ts';
+import { Pings } from './pings.ts';
 
 /** The grace period for consumers to report their deliveries to a new leader. */
 const newLeaderGraceMs = 200;
@@ -28,7 +29,7 @@ export class Assignment {
   readonly #queues = new Map<string, DispatchedQueue>();
   readonly #due = new FairQueue<DispatchedQueue>();
   #isTurnDue = false;
-  /** Queues that wait for a grace period, or for claims to end. Each tick tries them again. */
+  /** Queues that wait for a grace period, for claims to end, or for a pong. Each tick tries them again. */
   readonly #paused = new Set<DispatchedQueue>();
   /** Queues whose feeds have passed over a copy's restored messages. They stay open, or each poll would scan those again. */
   readonly #heldBack = new Set<DispatchedQueue>();
@@ -70,7 +71,10 @@ export class Assignment {
     this.#reopenReleased();
     for (const [slot, until] of this.#thawing)
       if (until <= this.#deps.clock.monotonic()) this.#thawing.delete(slot);
-    for (const queue of this.#paused) this.#serveSoon(queue);
+    for (const queue of this.#paused) {
+      queue.pings.onTick();
+      this.#serveSoon(queue);
+    }
     this.#paused.clear();
   }
 
@@ -134,12 +138,14 @@ export class Assignment {
         onFailure,
       },
     );
+    const waiting = new Set<Consumer>();
     const queue: DispatchedQueue = {
       slot,
       name,
       feed,
       consumers: new Set(),
-      waiting: new Set(),
+      waiting,
+      pings: new Pings(waiting),
       latestCalls: new Map(),
       orphanCount: 0,
     };
@@ -154,15 +160,27 @@ export class Assignment {
       return;
     }
     consumer.credit = Math.min(consumer.credit + count, claimsMax);
-    if (consumer.isLeasing === true) return;
-    consumer.queue.waiting.add(consumer);
-    this.#serveSoon(consumer.queue);
+    consumer.queue.pings.onGrant(consumer);
+    this.#wait(consumer);
+  }
+
+  onPong(consumer: Consumer, readyCount: number): void {
+    consumer.queue.pings.onPong(consumer, readyCount);
+    this.#wait(consumer);
+  }
+
+  #wait(consumer: Consumer): void {
+    const { queue, credit, isLeasing = false } = consumer;
+    if (isLeasing || queue.pings.isPending(consumer)) return;
+    if (credit > 0) queue.waiting.add(consumer);
+    this.#serveSoon(queue);
   }
 
   leave(consumer: Consumer): void {
     const { queue } = consumer;
     queue.consumers.delete(consumer);
     queue.waiting.delete(consumer);
+    queue.pings.onLeft(consumer);
     if (consumer.claims.size === 0) this.forget(consumer);
   }
 
@@ -190,7 +208,9 @@ export class Assignment {
       this.#claims.release(claim);
       const queue = this.#queues.get(queueNameOf(claim.key));
       if (queue === undefined) continue;
-      queue.feed.onChanged({ key: claim.key, attempts: claim.attempts, leaseMs: claim.loggedMs });
+      const { key, attempts, loggedMs } = claim;
+      // A claim does not know if its attempt is the last, and a needless ping does no harm.
+      queue.feed.onChanged({ key, attempts, leaseMs: loggedMs, isLast: true });
       this.#serveSoon(queue);
     }
   }
@@ -232,37 +252,52 @@ export class Assignment {
 
   /** Assigns messages round-robin until the messages, the credit or the turn run out. Returns the work done. */
   #serve(queue: DispatchedQueue, workLeft: number): number {
-    const { slot, waiting, feed } = queue;
-    if (this.#leadership.frozen.has(slot)) return work.queue;
+    const { slot, waiting, feed, pings } = queue;
+    if (this.#leadership.frozen.has(slot)) {
+      pings.expire();
+      return work.queue;
+    }
     const isOpen = this.#deps.clock.monotonic() >= this.#opensAt;
-    const isAllowed = (key: string): boolean => {
-      const isUnheld = !this.#thawing.has(slot) && (isOpen || this.isOfThisTerm(key, slot));
-      if (isUnheld && this.#claims.hasRoom(slot)) return true;
-      this.#paused.add(queue);
-      return false;
-    };
     const assigned = new Map<Consumer, Claim[]>();
     const leased: FoundMessage[] = [];
+    const turns = waiting.values();
     let done = work.queue;
-    for (const consumer of waiting) {
+    let end: 'empty' | 'turn' | 'paused' | 'ping' = 'empty';
+    while (waiting.size > 0) {
       if (done >= workLeft && assigned.size > 0) {
-        this.#serveSoon(queue);
+        end = 'turn';
         break;
       }
-      let message = feed.take(isAllowed);
-      // One read of the feed bounds this loop.
-      for (; message?.leaseMs !== undefined && message.leaseMs > 0; message = feed.take(isAllowed))
-        leased.push(message);
+      const message = feed.peek();
       if (message === undefined) break;
+      const isUnheld = !this.#thawing.has(slot) && (isOpen || this.isOfThisTerm(message.key, slot));
+      if (!isUnheld || !this.#claims.hasRoom(slot)) {
+        end = 'paused';
+        break;
+      }
+      // One read of the feed bounds these, which count as no work.
+      if (message.leaseMs !== undefined && message.leaseMs > 0) {
+        leased.push(feed.take(message));
+        continue;
+      }
+      const consumer = message.isLast === true ? pings.findReady() : turns.next().value;
+      if (consumer === undefined) {
+        end = 'ping';
+        break;
+      }
       const claims = assigned.get(consumer) ?? [];
       done += claims.length === 0 ? work.consumer : work.message;
-      claims.push(this.#claims.add(consumer, message, false));
+      claims.push(this.#claims.add(consumer, feed.take(message), false));
       assigned.set(consumer, claims);
+      pings.onAssigned(consumer);
       consumer.credit -= 1;
-      // Moves it to the end of the set, where this loop visits it again.
+      // Moves it to the end of the set, where `turns` visits it again.
       waiting.delete(consumer);
       if (consumer.credit > 0) waiting.add(consumer);
     }
+    if (end === 'turn') this.#serveSoon(queue);
+    else if (!feed.isReading) pings.expire();
+    if (end === 'paused' || end === 'ping') this.#paused.add(queue);
     if (leased.length > 0) this.#claims.inherit(queue, leased);
     for (const [consumer, claims] of assigned) {
       const ordered = claims.filter((claim) => this.#claims.needsLog(claim));
@@ -274,6 +309,8 @@ export class Assignment {
         this.#claims.logLeases(consumer, ordered, () => this.#onLeased(consumer, claims));
       }
     }
+    // After the hand-outs, so that a pong shows that their handlers have started.
+    if (end === 'ping') pings.send(feed.foundCount, this.#deps.state.appliedIndex);
     return done;
   }
 

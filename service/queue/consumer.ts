@@ -5,7 +5,7 @@
 import type { Slot } from '../../base/brand.ts';
 import type { Delivery, QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
-import type { ConsumerIdentity, DispatchRequest } from '../ports/dispatch.ts';
+import type { ConsumerIdentity, DispatchRequest, Ping } from '../ports/dispatch.ts';
 
 export type ConsumerOptions = {
   readonly slot: Slot;
@@ -18,7 +18,11 @@ export type ConsumerOptions = {
   /** Deliveries that it holds from an earlier call. */
   readonly held: readonly Uint8Array[];
   readonly identity?: ConsumerIdentity | undefined;
-  /** Called when there are new messages or lapsed deliveries, or the node's state must be rechecked. */
+  /** The client starts one handler after another, so a message may never start if the previous handler blocks or kills. */
+  readonly startsInTurn?: boolean;
+  /** The consumer lasts for one call, whose arrival counts as a pong. */
+  readonly isPoll?: boolean;
+  /** Called when there are new messages, lapsed deliveries or a ping, or the node's state must be rechecked. */
   readonly onUpdate: () => void;
 };
 
@@ -34,6 +38,8 @@ export class QueueConsumer {
   readonly options: ConsumerOptions;
   /** The leader has announced messages, and sends them once their leases are committed. */
   awaitsLeases = false;
+  /** The leader sends no message until this ping has its pong. */
+  ping: Ping | undefined;
   /** By message key. */
   readonly #held = new Map<string, Held>();
   /** The held messages that `next` has not returned yet. */
@@ -90,16 +96,29 @@ export class QueueConsumer {
     if (isComplete && unknown.length <= inFlightMax) this.#identity = identity;
   }
 
-  /** Returns the requests that register this consumer with a new leader. */
-  register(): readonly DispatchRequest[] {
-    const { slot, topic, claimMs } = this.options;
+  /** Returns the requests that register this consumer with a new leader. `isNew` if the call has just arrived. */
+  register(isNew: boolean): readonly DispatchRequest[] {
+    const { slot, topic, claimMs, isPoll = false } = this.options;
+    const readyCount = isNew && isPoll ? this.#readyCount : 0;
+    this.ping = undefined;
     this.#credit = 0;
     this.awaitsLeases = false;
     const [held, identity] = [this.deliveries, this.#identity];
     return [
-      { kind: 'start', consumer: this.id, slot, topic, claimMs, held, identity },
+      { kind: 'start', consumer: this.id, slot, topic, claimMs, held, identity, readyCount },
       ...this.takeGrant(),
     ];
+  }
+
+  /** Returns the response to the leader's ping, if there is a ping. */
+  takePong(): readonly DispatchRequest[] {
+    if (this.ping === undefined) return [];
+    this.ping = undefined;
+    return [{ kind: 'pong', consumer: this.id, readyCount: this.#readyCount }];
+  }
+
+  get #readyCount(): number {
+    return this.options.startsInTurn === true ? 1 : this.options.inFlightMax;
   }
 
   /** Requests `count` more messages. Returns the resulting grant, if any. */

@@ -15,6 +15,7 @@ export type StartRequest = Extract<DispatchRequest, { readonly kind: 'start' }>;
 export type SessionPorts<Consumer> = {
   readonly start: (request: StartRequest, handlers: DispatchHandlers) => Consumer;
   readonly grant: (consumer: Consumer, count: number) => void;
+  readonly pong: (consumer: Consumer, readyCount: number) => void;
   readonly giveBack: (consumer: Consumer, deliveries: readonly Uint8Array[]) => void;
   readonly end: (consumer: Consumer, end: ConsumerEnd) => void;
   /** Called when the consumer's node disconnects. */
@@ -72,6 +73,7 @@ export class DispatchSession<Consumer> implements DispatchLink {
     }
     if (known === undefined) return;
     if (request.kind === 'grant') this.#ports.grant(known, request.count);
+    else if (request.kind === 'pong') this.#ports.pong(known, request.readyCount);
     else if (request.kind === 'giveBack') this.#ports.giveBack(known, request.deliveries);
     else {
       this.#consumers.delete(request.consumer);

@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { CatalogReads, Delivery, Hold, ReadView } from '../../storage/index.ts';
 import type { ConsumerIdentity, DispatchHandlers } from '../ports/dispatch.ts';
 import type { QueueFeed } from './feed.ts';
+import type { Pings } from './pings.ts';
 import type { SizeOfRejection } from './rejection-batch.ts';
 
 export type Claim = Delivery & {
@@ -46,6 +47,8 @@ export type Consumer = {
   readonly identity?: ConsumerIdentity | undefined;
   /** Its client has made a later call, so a message for this consumer would be lost. */
   isReplaced?: boolean;
+  /** See `Pings`. */
+  readonly acceptsPings?: boolean;
 };
 
 export type DispatchedQueue = {
@@ -55,6 +58,7 @@ export type DispatchedQueue = {
   readonly consumers: Set<Consumer>;
   /** The consumers with credit, longest-waiting first. */
   readonly waiting: Set<Consumer>;
+  readonly pings: Pings<Consumer>;
   /** The consumer or orphan with each client's latest call, by `ConsumerIdentity.id`. */
   readonly latestCalls: Map<string, Consumer>;
   /** Orphans keep the feed open, so that each poll need not scan past all messages in flight. */

@@ -3,6 +3,7 @@
  * holds a message, and until when. Claims live in memory and only decide what the leader proposes (N-4).
  *
  *   a message is due         the longest-waiting consumer gets it, with a claim
+ *   it is a last attempt     likewise, once a consumer has responded to a ping (A-22)
  *   it is settled            the claim ends when that log entry is applied, no matter who proposed it
  *   the claim expires        the leader proposes to reject the message
  *   the consumer disconnects likewise, except that it keeps the leases that are in the log, and may resume them
@@ -155,6 +156,7 @@ export class Dispatcher {
   readonly #ports: Omit<SessionPorts<Consumer>, 'onClosed'> = {
     start: (request, handlers) => this.#start(request, handlers),
     grant: (consumer, count) => this.#assignment.grant(consumer, count),
+    pong: (consumer, readyCount) => this.#assignment.onPong(consumer, readyCount),
     giveBack: (consumer, deliveries) => this.#giveBack(consumer, deliveries),
     end: (consumer, end) => this.#end(consumer, end),
     orphan: (consumer) => this.#orphan(consumer),
@@ -172,11 +174,23 @@ export class Dispatcher {
   };
 
   #start(request: StartRequest, handlers: DispatchHandlers): Consumer {
-    const { consumer: id, slot, topic, claimMs, held, identity } = request;
-    const { state } = this.#deps;
+    const { consumer: id, slot, topic, claimMs, held, identity, readyCount } = request;
+    const { state, isEmbedded = false } = this.#deps;
     const queue = this.#assignment.queueOf(slot, topic);
     const claims = new Set<Claim>();
-    const consumer: Consumer = { id, queue, claimMs, handlers, claims, credit: 0, identity };
+    // An embedded node is silent whenever its consumers are.
+    const acceptsPings = readyCount !== undefined && !isEmbedded;
+    const consumer: Consumer = {
+      id,
+      queue,
+      claimMs,
+      handlers,
+      claims,
+      credit: 0,
+      identity,
+      acceptsPings,
+    };
+    queue.pings.onStart(consumer, readyCount ?? 0);
     queue.consumers.add(consumer);
     for (const bytes of held) {
       const delivery = decodeDelivery(slot, bytes);

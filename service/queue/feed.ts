@@ -20,6 +20,7 @@ import {
   attemptsOfMessage,
   decodeQueueKey,
   isHeldBack,
+  isLastAttempt,
   leaseOfMessage,
   messagesRange,
   readHold,
@@ -36,7 +37,7 @@ const waitMsMax = 60_000;
 /** Sorts after every key, because key characters are bytes. */
 const afterAll = '\uFFFF';
 
-export type FoundMessage = Delivery & Pick<QueueChange, 'leaseMs'>;
+export type FoundMessage = Delivery & Pick<QueueChange, 'leaseMs' | 'isLast'>;
 
 export type QueueFeedDeps = {
   readonly clock: Clock;
@@ -46,7 +47,7 @@ export type QueueFeedDeps = {
   readonly isClaimed: (key: string) => boolean;
   /** Called when the feed passes over a message that is held back. Only a reopened feed finds that message. */
   readonly onHeldBack: () => void;
-  /** Called when `take` may have more to return. */
+  /** Called when `peek` may have more to return, and after each read. */
   readonly onReady: () => void;
   /** Called when the queue cannot be read. */
   readonly onFailure: (error: unknown) => void;
@@ -81,8 +82,8 @@ export class QueueFeed {
     this.#next = messagesRange(queue).start;
   }
 
-  /** Returns the next message if `isAllowed`. If there is none, `onReady` is called when there may be one. */
-  take(isAllowed: (key: string) => boolean): FoundMessage | undefined {
+  /** Returns the next message. If there is none, `onReady` is called when there may be one. */
+  peek(): FoundMessage | undefined {
     if (this.#changed !== undefined || this.#isClosed) return undefined;
     if (this.#ready.size === 0 && !this.#isDrained) {
       void this.#read();
@@ -90,10 +91,23 @@ export class QueueFeed {
     }
     const isReleased = this.#released.size > 0 && (this.#isReleasedNext || this.#ready.size === 0);
     const [first] = (isReleased ? this.#released : this.#ready).values();
-    if (first === undefined || !isAllowed(first.key)) return undefined;
-    this.#isReleasedNext = !isReleased;
-    this.withhold(first.key);
     return first;
+  }
+
+  /** Removes and returns the message that `peek` has returned. */
+  take(message: FoundMessage): FoundMessage {
+    this.#isReleasedNext = !this.#released.has(message.key);
+    this.withhold(message.key);
+    return message;
+  }
+
+  /** How many messages can be taken without a read. */
+  get foundCount(): number {
+    return this.#ready.size + this.#released.size;
+  }
+
+  get isReading(): boolean {
+    return this.#changed !== undefined;
   }
 
   /** Call when a message was added, removed or released. */
@@ -135,13 +149,13 @@ export class QueueFeed {
   }
 
   /** Applies a change. While the queue is drained, a new due message becomes ready without a read. */
-  #applyChange({ key, attempts, leaseMs }: QueueChange): void {
+  #applyChange({ key, attempts, leaseMs, isLast }: QueueChange): void {
     this.withhold(key);
     // A claimed message changes when its lease is written.
     if (attempts === undefined || this.#deps.isClaimed(key) || this.#passesOver(key)) return;
     if (key < this.#next) {
       if (leaseMs !== undefined && this.#released.size < readCountMax)
-        this.#released.set(key, { key, attempts, leaseMs });
+        this.#released.set(key, { key, attempts, leaseMs, isLast });
       else this.#rewind(key);
       return;
     }
@@ -151,7 +165,7 @@ export class QueueFeed {
     // A delayed message with a smaller key may have become due meanwhile, in which case the queue is reread.
     else if (this.#ready.size < readCountMax && key < this.#firstLater) {
       this.#next = `${key}\0`;
-      this.#ready.set(key, { key, attempts, leaseMs });
+      this.#ready.set(key, { key, attempts, leaseMs, isLast });
     } else this.#isDrained = false;
   }
 
@@ -195,7 +209,7 @@ export class QueueFeed {
     this.#advance(found);
     this.#changed = undefined;
     for (const change of changed) this.#applyChange(change);
-    if (this.#ready.size + this.#released.size > 0 || !this.#isDrained) onReady();
+    onReady();
   }
 
   #advance({ items, hasMore }: PageOf<StoredMessage>): void {
@@ -213,7 +227,12 @@ export class QueueFeed {
       this.#next = `${key}\0`;
       if (isClaimed(key) || this.#passesOver(key)) continue;
       const attempts = attemptsOfMessage(record);
-      this.#ready.set(key, { key, attempts, leaseMs: leaseOfMessage(record) });
+      this.#ready.set(key, {
+        key,
+        attempts,
+        leaseMs: leaseOfMessage(record),
+        isLast: isLastAttempt(record),
+      });
     }
   }
 

@@ -164,8 +164,8 @@ export class QueueHub {
     this.#byDatabase.add(owner, consumer);
     consumer.resume(this.#deps.holds);
     for (const key of consumer.keys) this.#hold(consumer, key);
-    if (this.#link === undefined) this.#connect();
-    else this.#link.link.send(consumer.register());
+    if (this.#link === undefined) this.#connect(consumer);
+    else this.#link.link.send(consumer.register(true));
     return consumer;
   }
 
@@ -199,6 +199,11 @@ export class QueueHub {
     const unread = consumer.cancelRequests();
     this.#send([{ kind: 'grant', consumer: consumer.id, count: 0 }]);
     this.#giveBack(consumer, unread);
+  }
+
+  /** Responds to the consumer's `ping`, if there is one. */
+  pong(consumer: QueueConsumer): void {
+    this.#send(consumer.takePong());
   }
 
   /** Returns unprocessed deliveries to the leader, for other consumers. */
@@ -373,7 +378,7 @@ export class QueueHub {
     for (const { options } of this.#consumers.values()) options.onUpdate();
   }
 
-  #connect(): void {
+  #connect(begun?: QueueConsumer): void {
     const isWanted = this.#consumers.size + this.#extensions.size > 0;
     if (this.#isStopped || this.#link !== undefined || !isWanted) return;
     const { connect, dispatcher, leadership } = this.#deps;
@@ -399,7 +404,7 @@ export class QueueHub {
     }
     const opened = { term, link };
     this.#link = opened;
-    link.send([...this.#consumers.values()].flatMap((consumer) => consumer.register()));
+    link.send([...this.#consumers.values()].flatMap((one) => one.register(one === begun)));
     for (const { request } of this.#extensions.values()) link.send([request]);
   }
 
@@ -480,9 +485,15 @@ export class QueueHub {
 
   #accept(
     consumer: QueueConsumer,
-    { deliveries }: HandOut,
+    { deliveries, ping }: HandOut,
     found: readonly (Delivery | undefined)[],
   ): void {
+    // A ping waits like a message, so a node that lags gets no last attempt whose lease could run out meanwhile.
+    if (ping !== undefined) {
+      consumer.ping = ping;
+      consumer.options.onUpdate();
+      return;
+    }
     consumer.onHandOut(deliveries.length);
     const unwanted: Delivery[] = [];
     for (const [at, bytes] of deliveries.entries()) {

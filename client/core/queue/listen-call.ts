@@ -5,6 +5,7 @@ import { hexOf } from '../../../base/byte-arrays.ts';
 import { queueMethods } from '../../../api/queue-methods.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
+import { nextTurn } from '../../../base/waits.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { requireConnection } from '../attempt.ts';
 import { afterSilence } from '../link-pace.ts';
@@ -56,6 +57,8 @@ export type ConsumerHandlers = {
   /** From now on, requests can be sent. */
   readonly onSubscribed: () => void;
   readonly onDelivered: (message: Delivered) => void;
+  /** See `ListenOptions`. */
+  readonly ping?: (() => Promise<void>) | undefined;
 };
 
 /** A consumer's use of one channel, as a stream or by polling. */
@@ -88,7 +91,9 @@ export class ListenCall {
       const { messages, send } = await this.#open();
       this.#send = send;
       const { topic, inFlightMax: maxInFlight, held, ...rest } = this.#deps.subscription();
-      this.#write({ subscribe: { topic, maxInFlight, held: [...held], ...rest } });
+      this.#write({
+        subscribe: { topic, maxInFlight, held: [...held], acceptsPings: true, ...rest },
+      });
       this.#deps.onSubscribed();
       const source = { channel: this.#channel, clock: this.#deps.clock };
       const silenceMs = this.#channel.isInProcess === true ? Infinity : streamSilenceMsMax;
@@ -158,12 +163,20 @@ export class ListenCall {
     return this.#channel.openBidi(queueMethods.Listen.path, this.#call.signal, token);
   }
 
-  #take({ delivered, settled, subscribed, noMore }: wire.ListenResponse): void {
+  #take({ delivered, settled, subscribed, noMore, ping }: wire.ListenResponse): void {
     // Keeps renewing the leases while handlers run.
     if (subscribed) this.#renewLater(subscribed.leaseMs);
     if (settled) this.#settling.shift()?.(true);
     if (noMore) this.#stopping.shift()?.();
+    if (ping) void this.#pong();
     for (const message of delivered?.messages ?? []) this.#deps.onDelivered(toMessage(message));
+  }
+
+  /** Lets the handlers of earlier messages start first: if one blocks or kills the program, no last attempt follows. */
+  async #pong(): Promise<void> {
+    await nextTurn(this.#deps.clock);
+    await this.#deps.ping?.();
+    this.#write({ pong: {} });
   }
 
   #write(request: wire.IListenRequest): void {

@@ -31,6 +31,8 @@ export type ListenOptions = {
   readonly pull?: PullControl;
   /** Returns the ids of the messages that lose no attempt if the process exits now, although `handle` has them. */
   readonly releasedAtExit?: () => readonly string[];
+  /** For handlers in another thread: resolves once that thread has started the earlier messages, and is not blocked. */
+  readonly ping?: () => Promise<void>;
   /** If it throws, the consumer stops. */
   readonly handle: (message: QueueMessage, delivery: Uint8Array) => Promise<MessageOutcome>;
 };
@@ -94,6 +96,7 @@ export class QueueHandlers {
       subscription: () => this.#subscribe(),
       onSubscribed: () => this.#begin(listenCall),
       onDelivered: (message) => this.#take(message),
+      ping: this.#options.ping,
     };
     const listenCall: ConsumerCall =
       channel.openBidi === undefined

@@ -47,7 +47,7 @@ function requestToWire(request: DispatchRequest): wire.IConsumerRequest {
 }
 
 function requestFromWire(request: wire.ConsumerRequest): DispatchRequest {
-  const { start, grant, giveBack, end, extend } = request;
+  const { start, grant, giveBack, end, extend, pong } = request;
   if (start) {
     const { database, consumer, claimMs, ...rest } = start;
     return {
@@ -64,6 +64,7 @@ function requestFromWire(request: wire.ConsumerRequest): DispatchRequest {
     return { kind: 'extend', ...rest, slot: asSlot(database), request: fromU64(extend.request) };
   }
   if (giveBack) return { kind: 'giveBack', ...giveBack, consumer: fromU64(giveBack.consumer) };
+  if (pong) return { kind: 'pong', ...pong, consumer: fromU64(pong.consumer) };
   if (end) return { kind: 'end', ...end, consumer: fromU64(end.consumer) };
   throw new PeerProtocolError('unknown kind of dispatch request');
 }
@@ -81,6 +82,7 @@ function eventFromWire({ handOut, extended }: wire.DispatchEvent): DispatchEvent
       consumer: fromU64(handOut.consumer),
       deliveries: handOut.deliveries,
       appliedIndex: asLogIndex(fromU64(handOut.appliedIndex)),
+      ping: handOut.ping,
     };
   }
   if (!extended) throw new PeerProtocolError('unknown kind of dispatch event');

@@ -5,7 +5,7 @@ import type { Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isQueuesKey, textOfBytes } from '../model/keyspace.ts';
 import { isHeldKey, isMessageKey } from './queue-keys.ts';
-import { attemptsOfMessage, leaseOfMessage } from './queued-message.ts';
+import { attemptsOfMessage, isLastAttempt, leaseOfMessage } from './queued-message.ts';
 
 export type QueueChange = {
   readonly key: KeyText;
@@ -13,6 +13,8 @@ export type QueueChange = {
   readonly attempts: number | undefined;
   /** See `leaseOfMessage`. */
   readonly leaseMs?: number | undefined;
+  /** See `isLastAttempt`. */
+  readonly isLast?: boolean | undefined;
 };
 
 /** Called during apply, so it must be fast and must not throw. */
@@ -37,7 +39,12 @@ export class QueueChanges {
       if (!isQueuesKey(key) || !isMessageKey(key)) continue;
       if (record === undefined) changes.push({ key, attempts: undefined });
       else
-        changes.push({ key, attempts: attemptsOfMessage(record), leaseMs: leaseOfMessage(record) });
+        changes.push({
+          key,
+          attempts: attemptsOfMessage(record),
+          leaseMs: leaseOfMessage(record),
+          isLast: isLastAttempt(record),
+        });
     }
     if (changes.length > 0) this.#listener.onChanged(changes);
   }

@@ -57,6 +57,15 @@ export function attemptsOfMessage(record: RecordText): number {
   return Number.parseInt(record, 10);
 }
 
+/** True if the backoff schedule has no retry left. Every message passes here, so this allocates nothing. */
+export function isLastAttempt(record: RecordText): boolean {
+  const start = record.indexOf(' ') + 1;
+  const end = record.indexOf(' ', start);
+  let intervals = record[start] === none ? 0 : 1;
+  for (let at = start; at < end; at += 1) if (record[at] === ',') intervals += 1;
+  return attemptsOfMessage(record) >= intervals;
+}
+
 export function orderingKeyOfMessage(record: RecordText): string | undefined {
   const ordering = record.split(' ')[orderingField];
   return ordering === undefined ? undefined : decodeText(ordering);

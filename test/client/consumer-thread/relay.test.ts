@@ -27,6 +27,7 @@ function start(awaited?: number) {
   const turn = (count = Infinity): string[] =>
     reports.splice(0, count).flatMap((report) => {
       if (report.kind === 'paused') relay.take({ kind: 'resume', count: awaited ?? 0 });
+      if (report.kind === 'ping') relay.take({ kind: 'pong' });
       if (report.kind !== 'offer' || nextOffer[0] !== report.offer) return [];
       nextOffer[0] += 1n;
       return `${Buffer.from(report.message.payload).toString()} ${report.message.attempt}`;
@@ -52,6 +53,17 @@ test.each([
   relay.take({ kind: 'settle', offer: 0n, outcome: 'done' });
   await clock.advance(100);
   expect(turn()).toEqual(['g 1']);
+});
+
+test('a blocked program gets no last attempt, although its consumer thread runs', async () => {
+  const { turn } = start();
+  await node.enqueue(['a', 'b', 'c'], { backoffMs: [] });
+  expect(turn()).toEqual([]);
+  await node.kv.clock.advance(10);
+  expect(turn(1)).toEqual(['a 1']);
+  await node.kv.clock.advance(200);
+  const other = await node.listen();
+  expect(other.texts).toEqual(['b', 'c']);
 });
 
 test('a program whose every turn is slow still gets its message', async () => {

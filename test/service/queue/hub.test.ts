@@ -139,7 +139,13 @@ test('a new leader receives each consumer with its deliveries and credit', () =>
   const { onUpdate, inFlightMax, wanted, ...earlier } = options;
   expect([onUpdate(), inFlightMax, wanted]).toEqual([undefined, 3, Infinity]);
   expect(links[1]?.sent).toEqual([
-    { kind: 'start', consumer: consumer.id, ...earlier, held: deliveries.slice(0, 2) },
+    {
+      kind: 'start',
+      consumer: consumer.id,
+      readyCount: 0,
+      ...earlier,
+      held: deliveries.slice(0, 2),
+    },
     { kind: 'grant', consumer: consumer.id, count: 1 },
   ]);
 });

@@ -217,6 +217,7 @@ export class TestConsumer {
   readonly settled: wire.ISettled[] = [];
   readonly lapsed: string[] = [];
   keepAlives = 0;
+  pings = 0;
   /** See `ServerCall.isLost`. */
   isLost = false;
   /** How the stream ended; undefined while it is open. */
@@ -276,9 +277,10 @@ export class TestConsumer {
   async #read(): Promise<void> {
     try {
       for await (const bytes of this.#session.messages()) {
-        const { delivered, settled, lapsed, keepAlive } = ListenResponse.decode(bytes);
+        const { delivered, settled, lapsed, keepAlive, ping } = ListenResponse.decode(bytes);
         this.messages.push(...(delivered?.messages ?? []));
         if (settled) this.settled.push(settled);
+        if (ping) this.pings += 1;
         if (keepAlive) this.keepAlives += 1;
         const deliveries = lapsed?.deliveries ?? [];
         this.lapsed.push(...deliveries.map((one) => Buffer.from(one).toString('hex')));

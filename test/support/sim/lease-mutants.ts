@@ -1,5 +1,6 @@
-/** Mutants of the leases of ordered messages. */
+/** Mutants of the leases of ordered messages, and of the pings before a last attempt. */
 import type { SimMutant } from './apply-mutant.ts';
+import { underFaults } from './stages.ts';
 
 const search = {
   ordering: true,
@@ -29,5 +30,15 @@ export const leaseMutants: readonly SimMutant[] = [
     find: `!isLogged(claim));`,
     replace: `true);`,
     ...search,
+  },
+  {
+    rule: 'A-22: a last attempt goes to any consumer with credit',
+    file: 'service/queue/assignment',
+    find: `message.isLast === true`,
+    replace: `false`,
+    workloads: ['queue users'],
+    stage: underFaults([], { thinkMs: 900 }),
+    foundAs: 'A-22',
+    seedsMax: 400,
   },
 ];

@@ -133,6 +133,17 @@ export class QueueChecker {
     );
   }
 
+  /** A consumer was sent these deliveries without having shown that it can start them. */
+  onUnstarted(deliveries: readonly Uint8Array[]): void {
+    const unstarted = decodeAll(deliveries);
+    this.#findings.require(
+      !unstarted.some((delivery) => this.model.isLastAttempt(delivery)),
+      'A-22',
+      () =>
+        'the last attempt of a message goes to a consumer that is silent, or has yet to start another message',
+    );
+  }
+
   /** A producer's commit was acknowledged. */
   onSent(payloads: readonly string[]): void {
     for (const payload of payloads) this.#sent.add(payload);

@@ -1,6 +1,7 @@
 /**
  * A program with a cron job: it declares an ordered schedule again and again, and several instances compete for the
- * ticks. `QueueChecker` then sees a tick that reaches a second consumer while the first one's lease runs (A-17).
+ * ticks. `QueueChecker` then sees a tick that reaches a second consumer while the first one's lease runs (A-17),
+ * and a tick whose only attempt goes to a silent instance (A-22).
  */
 import { limits, queueMethods, wireTopicOf, type Method } from '../../../api/index.ts';
 import type { Random } from '../../../base/random.ts';
@@ -9,6 +10,7 @@ import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { chance, exponential, pick, streamOf } from '../seeded-random.ts';
 import type { User } from '../workload/client.ts';
 import { holdLeases, listenThroughBreaks } from '../workload/lease-holder.ts';
+import { goSilent } from '../workload/silent-consumer.ts';
 import { callMethod, ignoreCallError } from '../workload/single-call.ts';
 
 const name = 'job';
@@ -33,8 +35,8 @@ export class JobRunner implements User {
 
   start(): void {
     this.isIdle = false;
-    const instances = [holdLeases, holdLeases, listenThroughBreaks].map((takeTurn, number) =>
-      this.#consume(takeTurn, streamOf(this.#seed, `job instance ${number}`)),
+    const instances = [holdLeases, holdLeases, listenThroughBreaks, goSilent].map(
+      (takeTurn, number) => this.#consume(takeTurn, streamOf(this.#seed, `job instance ${number}`)),
     );
     void Promise.all([this.#declare(), ...instances])
       .then(() => this.#cleanUp())

@@ -24,6 +24,7 @@ import { holdLeases, listenThroughBreaks } from './lease-holder.ts';
 import { increment } from './mutations.ts';
 import { queueClient } from './queue-channel.ts';
 import { manageQueue } from './queue-manager.ts';
+import { goSilent } from './silent-consumer.ts';
 import { callOnce, ignoreCallError } from './single-call.ts';
 import { kvMethods } from '../../../api/index.ts';
 
@@ -94,6 +95,8 @@ export class QueueUsers {
     const breaking = streamOf(this.#seed, 'lease holder on a stream');
     if (this.#deps.ordering && chance(breaking, 0.5))
       void this.#repeat(listenThroughBreaks, breaking);
+    const silent = streamOf(this.#seed, 'silent consumer');
+    if (chance(silent, 0.3)) void this.#repeat(goSilent, silent);
   }
 
   /** Stops the producers. Consumers then accept every message. */

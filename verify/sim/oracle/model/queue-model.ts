@@ -123,6 +123,12 @@ export class QueueModel {
     return index < (message.history[0]?.from ?? Infinity);
   }
 
+  /** True if the message becomes a dead letter when this delivery fails. */
+  isLastAttempt(delivery: Delivery): boolean {
+    const message = this.#messages.get(nameOf(delivery));
+    return message !== undefined && delivery.attempts >= message.enqueue.backoffMs.length;
+  }
+
   /** True if every lease of the message must be in the log. */
   hasLoggedLeases(delivery: Delivery): boolean {
     const message = this.#messages.get(nameOf(delivery));
