@@ -24,6 +24,7 @@ type Part =
   | 'openTableBytes'
   | 'writeBufferBytes'
   | 'logWindowBytes'
+  | 'unappliedBytes'
   | 'requestBytes';
 
 /** The parts add up to more than the budget, because several are inside the old heap, and few are full at once. */
@@ -51,6 +52,8 @@ export function memorySizes(budgetBytes: number | undefined): Readonly<Record<Pa
     // but the four tables must fit into the disk's reserve.
     writeBufferBytes: part(64, 32),
     logWindowBytes: part(64, 16),
+    // Committed entries that wait for apply.
+    unappliedBytes: part(16, 64),
     // For each client port. The limit on responses is fixed, because one user's share must hold 20 MiB of JSON.
     requestBytes: part(16, 64),
   };

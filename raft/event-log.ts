@@ -29,6 +29,12 @@ export function logEvent(logger: Logger, event: CoreEvent, self: NodeId): void {
         'transferring leadership, because this disk is much slower than the others',
       );
       return;
+    case 'transferFromLateApply':
+      logger.warn(
+        { target: event.target },
+        'transferring leadership, because this node applies writes much later than another',
+      );
+      return;
     case 'transferAborted':
       logger.warn({ target: event.target, term: event.term }, 'leadership transfer timed out');
       return;

@@ -101,9 +101,10 @@ export class RaftNode<Result> {
         isShortOfSpace: () => stateMachine.isShortOfSpace === true,
         isReplicating: (peer) =>
           this.status().peers.some((it) => it.peer === peer && it.state === 'replicate'),
-        isEveryPeerReplicating: () => {
+        isNobodyReceiving: () => {
           const { role, peers } = this.status();
-          return role === 'leader' && peers.every(({ state }) => state === 'replicate');
+          if (role !== 'leader') return core.knowsSpools && core.spools.length === 0;
+          return peers.every(({ state }) => state === 'replicate');
         },
       },
       stateMachine.keptSnapshots,
@@ -129,7 +130,8 @@ export class RaftNode<Result> {
       electionTimeoutMs,
       logger,
       peers: () => this.status().peers,
-      sendingIndex: () => (core.knowsSpools ? findPinnedIndex(this.#receivers) : log.base.index),
+      sendingIndex: (except) =>
+        core.knowsSpools ? findPinnedIndex(this.#receivers, except) : log.base.index,
       keptIndex: () => deps.keptIndex?.(),
       membershipAt: (index) => core.membershipAt(index),
       onCompacted: (index) => this.#onCompacted(index),
@@ -138,7 +140,9 @@ export class RaftNode<Result> {
     const { meters } = this;
     const applier = new Applier(deps, { core, requests, compactor, meters, wake, onFailed });
     const applyQueue = applier.queue;
-    const spooler = deps.spool && new Spooler(deps, { store: deps.spool, core, wake, onFailed });
+    const growthBytesMax = (): number => options.compaction.compactAfterBytes;
+    const spooler =
+      deps.spool && new Spooler(deps, { store: deps.spool, core, growthBytesMax, wake, onFailed });
     const parts = { nodeId, core, nodeClock, requests, applyQueue, sending, spooler, meters };
     this.#loop = new NodeLoop(deps, parts);
     this.#installer = new SnapshotInstaller(deps, {

@@ -36,6 +36,11 @@ export function startDiskCare(
   let liveBytes = Infinity;
   const logs = { ...stores, room, node };
   for (const taskOf of [logTask, historyTask]) opened.add(scheduler.start(taskOf(logs)).stop);
+  // A state that is behind the log gets no checkpoints (S-12).
+  room.awaitingBytes = () =>
+    stateMachine.lastApplied < log.base.index
+      ? 0
+      : log.bytesBetween(stateMachine.durableIndex, node.status().commitIndex);
   room.endStart();
   const isHeld = (): boolean => stateMachine.isBeingCopied || keepsBackup();
   const monitor = DiskMonitor.start(directory, {

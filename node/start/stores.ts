@@ -47,7 +47,7 @@ export async function openStoredParts(
   const timing = await enterCluster(settings, ports, cluster, logRepair.read);
   logger.debug({ waitsFor: 'its log and state to be verified and loaded' }, 'opening the stores');
   const { electionTimeoutMs, heartbeatMs } = timing;
-  const coreConfig = coreConfigOf({ electionTimeoutMs, heartbeatMs }, settings);
+  const coreConfig = coreConfigOf({ electionTimeoutMs, heartbeatMs }, settings, room.budget);
   const isReplica = settings.admission.kind === 'replica';
   const promisedMs = isReplica ? 0 : await recallPromise(coreConfig.electionTimeoutMs, ports);
   const { nodeId, clusterId } = dataDir.identity;

@@ -3,6 +3,7 @@ import { leaseMsOf } from '../../base/election-timeout.ts';
 import { defaultCoreConfig } from '../../raft/index.ts';
 import type { CoreConfig } from '../../raft/index.ts';
 import { readStoredTimeout, storeTimeout } from '../../storage/index.ts';
+import type { DiskBudget } from '../../storage/index.ts';
 import { memorySizes } from '../../base/memory-budget.ts';
 import type { NodePorts, NodeSettings } from '../ports.ts';
 
@@ -11,7 +12,9 @@ export type Timing = Pick<NodeSettings, 'electionTimeoutMs' | 'heartbeatMs'>;
 export function coreConfigOf(
   { electionTimeoutMs, heartbeatMs }: Timing,
   { clockSkewMsMax, memoryBudgetBytes, limits }: NodeSettings,
+  disk: DiskBudget,
 ): CoreConfig {
+  const memory = memorySizes(memoryBudgetBytes);
   return {
     ...defaultCoreConfig,
     electionTimeoutMs,
@@ -20,7 +23,8 @@ export function coreConfigOf(
     pauseSuspectMs: Math.max(electionTimeoutMs / 2, 2 * heartbeatMs),
     stallStepDownMs: electionTimeoutMs,
     clockSkewMsMax,
-    windowBytesMax: memorySizes(memoryBudgetBytes).logWindowBytes,
+    windowBytesMax: memory.logWindowBytes,
+    applyAheadBytesMax: Math.min(memory.unappliedBytes, disk.unappliedBytes),
     ...limits?.core,
   };
 }

@@ -8,8 +8,14 @@ import { entryBytes } from './log.ts';
 import type { RaftLog } from './log.ts';
 import type { Entry } from './types.ts';
 
+type Bounds = {
+  readonly aheadBytesMax: number;
+  readonly aheadEntriesMax: number;
+  readonly batchBytesMax: number;
+};
+
 export class ApplyFeed {
-  readonly #bounds: { readonly aheadBytesMax: number; readonly batchBytesMax: number };
+  readonly #bounds: Bounds;
   #applied: LogIndex;
   #handedOut: LogIndex;
   #isBlocked: boolean;
@@ -20,9 +26,7 @@ export class ApplyFeed {
 
   constructor(
     lastApplied: LogIndex,
-    bounds: {
-      readonly aheadBytesMax: number;
-      readonly batchBytesMax: number;
+    bounds: Bounds & {
       /** The log begins after this index. */
       readonly logBase: LogIndex;
     },
@@ -52,10 +56,28 @@ export class ApplyFeed {
     return this.#applied;
   }
 
+  get handedOut(): LogIndex {
+    return this.#handedOut;
+  }
+
+  /**
+   * Returns the committed entries that wait for apply, as a share of the bounds (K-12). Entries that are only on disk
+   * exceed the bounds. A blocked node has no backlog, because the leader may need a commit before it has a snapshot.
+   */
+  backlog(log: RaftLog, commitIndex: LogIndex): number {
+    if (this.#isBlocked) return 0;
+    if (this.#handedOut + 1 < log.windowStart) return Infinity;
+    const { aheadBytesMax, aheadEntriesMax } = this.#bounds;
+    const bytes = this.#aheadBytes + log.bytesAbove(this.#handedOut) - log.bytesAbove(commitIndex);
+    return Math.max(bytes / aheadBytesMax, (commitIndex - this.#applied) / aheadEntriesMax);
+  }
+
   /** `limit` is the lower of the commit index and the durable index. */
   hasNext(limit: number): boolean {
     return (
-      !this.#isBlocked && this.#handedOut < limit && this.#aheadBytes < this.#bounds.aheadBytesMax
+      !this.#isBlocked &&
+      this.#handedOut < this.#lastAhead(limit) &&
+      this.#aheadBytes < this.#bounds.aheadBytesMax
     );
   }
 
@@ -63,7 +85,7 @@ export class ApplyFeed {
     if (!this.hasNext(limit)) return [];
     const entries = log.slice({
       start: asLogIndex(this.#handedOut + 1),
-      end: asLogIndex(limit + 1),
+      end: asLogIndex(this.#lastAhead(limit) + 1),
       bytesMax: this.#bounds.batchBytesMax,
     });
     for (const entry of entries) {
@@ -87,5 +109,10 @@ export class ApplyFeed {
       this.#sizes = this.#sizes.slice(this.#sizesStart);
       this.#sizesStart = 0;
     }
+  }
+
+  /** A tiny entry takes several times its counted size in memory, so the number of entries has a bound too. */
+  #lastAhead(limit: number): number {
+    return Math.min(limit, this.#applied + this.#bounds.aheadEntriesMax);
   }
 }

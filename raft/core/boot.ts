@@ -65,6 +65,7 @@ export function boot({ nodeId, config }: CoreOptions, stored: BootState, deps: C
     apply: new ApplyFeed(stored.lastApplied, {
       logBase: base.index,
       aheadBytesMax: config.applyAheadBytesMax,
+      aheadEntriesMax: config.applyLagEntriesMax,
       batchBytesMax: config.applyBatchBytesMax,
     }),
     memberships: new MembershipHistory(stored.memberships),

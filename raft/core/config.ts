@@ -42,11 +42,11 @@ export type CoreConfig = {
   readonly inflightBytesMax: number;
   /** Uncommitted entry bytes above which proposals are refused. */
   readonly uncommittedBytesMax: number;
-  /** Entry bytes handed out but not yet applied. */
+  /** Entry bytes handed out but not yet applied. With more to apply, a follower withholds acknowledgements (K-12). */
   readonly applyAheadBytesMax: number;
   /** Entry bytes to apply per `Ready`. */
   readonly applyBatchBytesMax: number;
-  /** Committed but unapplied entries above which proposals are refused (K-5). */
+  /** Committed but unapplied entries above which proposals are refused (K-5), and acknowledgements withheld. */
   readonly applyLagEntriesMax: number;
   /** Entry bytes kept in memory for lagging peers, so that a brief outage needs no disk reads. */
   readonly windowBytesMax: number;

@@ -28,7 +28,7 @@ import type {
   SnapshotVerdict,
   TransferResult,
 } from './results.ts';
-import { send } from './shared.ts';
+import { applyBacklog, send } from './shared.ts';
 import type { CoreDeps, Shared } from './shared.ts';
 import { statusOf } from './status.ts';
 import type { CoreStatus } from './status.ts';
@@ -310,6 +310,11 @@ export class RaftCore {
     this.#shared.persistence.onDurable(seq);
     this.#shared.outbox.onDurable(seq);
     this.#election.onDurable(seq, now);
+    // A follower that is behind reads its backlog from disk again (K-12). A leader counts the entries in memory (K-5).
+    if (this.role !== 'leader' && (this.lacksState || applyBacklog(this.#shared) >= 1)) {
+      const { persistence, config } = this.#shared;
+      persistence.log.evict({ upTo: this.commitIndex, bytesMax: config.windowBytesMax });
+    }
   }
 
   /** A write, to the log or another file, has been in progress for `ageMs`. */

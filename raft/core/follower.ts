@@ -1,4 +1,9 @@
-/** The follower role. It acknowledges all appends of a turn in one message, withheld until they are durable (P-3). */
+/**
+ * The follower role. It acknowledges all appends of a turn in one message, withheld until they are durable (P-3).
+ *
+ * With a full backlog it acknowledges only what apply has taken. The leader's window then stops the appends, so a slow
+ * follower's log stays short, and no entry is sent twice (K-12).
+ */
 import { asLogIndex } from '../../base/brand.ts';
 import type { LogIndex, MonotonicMs, NodeId } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -8,7 +13,7 @@ import type { MessageOf } from './message.ts';
 import { ReadLeaseHolder } from './reads/holder.ts';
 import { ForwardedReads, readTimeoutsMax } from './reads/reads.ts';
 import type { RequestReadResult } from './results.ts';
-import { send } from './shared.ts';
+import { applyBacklog, send } from './shared.ts';
 import type { Shared } from './shared.ts';
 import type { Entry } from './types.ts';
 
@@ -23,8 +28,10 @@ export class Follower {
   readonly leader: NodeId | undefined;
   /** The highest round seen in this term (see `Rounds`). */
   #round = 0;
-  /** The index up to which this turn's appends prove that our log matches the leader's. */
+  /** The index up to which the unacknowledged appends prove that our log matches the leader's. */
   #matchIndex: LogIndex | undefined;
+  /** Where those appends begin. A lower acknowledgement would have a probing leader send earlier entries again. */
+  #unacknowledgedAfter = 0;
   /** How long a forwarded read may take. It follows the leader's response time, from one election timeout up. */
   #readWaitMs: number;
 
@@ -51,6 +58,7 @@ export class Follower {
     this.#append(added);
     const matchIndex = asLogIndex(prev.index + entries.length);
     persistence.advanceCommit(asLogIndex(Math.min(message.commitIndex, matchIndex)));
+    if (this.#matchIndex === undefined) this.#unacknowledgedAfter = prev.index;
     this.#matchIndex = asLogIndex(Math.max(this.#matchIndex ?? 0, matchIndex));
   }
 
@@ -156,20 +164,32 @@ export class Follower {
 
   /** The acknowledgement waits until a leader is known. */
   get hasOutgoing(): boolean {
-    return this.#matchIndex !== undefined && this.leader !== undefined;
+    return this.#acknowledgeable !== undefined && this.leader !== undefined;
   }
 
   buildMessages(): void {
-    if (this.#matchIndex === undefined || this.leader === undefined) return;
+    const matchIndex = this.#acknowledgeable;
+    if (matchIndex === undefined || this.#matchIndex === undefined) return;
+    if (this.leader === undefined) return;
     const { nodeId, outbox, persistence } = this.#shared;
     outbox.sendWhenDurable(persistence.barrierOf(this.#matchIndex), {
       from: nodeId,
       to: this.leader,
       term: persistence.term,
-      message: { kind: 'appendAccepted', matchIndex: this.#matchIndex, round: this.#round },
+      message: { kind: 'appendAccepted', matchIndex, round: this.#round },
       timeoutMs: this.#shared.config.electionTimeoutMs,
     });
-    this.#matchIndex = undefined;
+    this.#unacknowledgedAfter = matchIndex;
+    if (matchIndex === this.#matchIndex) this.#matchIndex = undefined;
+  }
+
+  /** Only committed entries make a backlog, so the backlog shrinks without any further commit. */
+  get #acknowledgeable(): LogIndex | undefined {
+    const matchIndex = this.#matchIndex;
+    if (matchIndex === undefined || applyBacklog(this.#shared) < 1) return matchIndex;
+    const { handedOut } = this.#shared.apply;
+    if (handedOut >= matchIndex) return matchIndex;
+    return handedOut > this.#unacknowledgedAfter ? handedOut : undefined;
   }
 
   #setReadWait(ms: number): void {

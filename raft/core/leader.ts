@@ -260,6 +260,7 @@ export class Leader {
     this.#transfer.checkClocks(now);
     this.#transfer.checkDisks(this.#quorumSince, now);
     this.#transfer.checkSpeed(now);
+    this.#transfer.checkApply(now);
     this.#transfer.checkRegion(now);
   }
 
@@ -364,6 +365,7 @@ export class Leader {
     if (progress === undefined) return;
     const { persistence, peerClocks, peerDisks, divergence } = this.#shared;
     if (stamp > 0) progress.stamp = stamp;
+    progress.appliedIndex = message.appliedIndex;
     progress.onHeartbeatResponse(persistence.log.last.index);
     progress.onSpoolReport(message.spool, round, persistence.log.last.index);
     progress.spool.send(this.#shared, from, now);

@@ -5,7 +5,7 @@
  *   gone | reader | window, writes issued  | window, next write   |
  *                      ^ durableIndex
  *
- * The window always holds the entries above min(durable, commit), and usually all unapplied ones. Each write is
+ * The window always holds the entries above min(durable, commit), and the unapplied ones unless they are many. Each write is
  * recorded with its last index, which truncation lowers, so a late completion never marks a newer entry at the same
  * index as durable (L-3). This class issues no writes itself.
  */

@@ -69,6 +69,8 @@ export type CoreEvent =
   | { readonly kind: 'transferToPreferred'; readonly target: NodeId }
   /** A transfer began, because a sync takes `syncMs` here, and far less on a quorum (Q-12). */
   | { readonly kind: 'transferFromSlowDisk'; readonly target: NodeId; readonly syncMs: number }
+  /** This leader applies its entries much later than `target` (K-13). */
+  | { readonly kind: 'transferFromLateApply'; readonly target: NodeId }
   /** `target` did not take over in time. This node has no lease for the rest of the term (Q-8). */
   | { readonly kind: 'transferAborted'; readonly term: Term; readonly target: NodeId }
   /** As this leader counts it. Renewals are not reported. */

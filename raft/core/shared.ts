@@ -93,6 +93,11 @@ export function drawNonce(shared: Shared): number {
   return Math.floor(shared.deps.random.next() * 2 ** 32);
 }
 
+/** From 1 on, this node has more committed entries than it may hand out to apply (K-12). */
+export function applyBacklog({ apply, persistence }: Shared): number {
+  return apply.backlog(persistence.log, persistence.commitIndex);
+}
+
 /** Returns the last index that may be applied: committed and locally durable (P-7). */
 export function applyLimit({ persistence }: Shared): LogIndex {
   return asLogIndex(Math.min(persistence.commitIndex, persistence.log.durableIndex));

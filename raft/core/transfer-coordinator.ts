@@ -1,19 +1,24 @@
 /**
  * Leadership transfer for one term (thesis 3.10): picks the target, and sends it TimeoutNow once it has the whole
  * log. Also starts a transfer unasked when this leader's wall clock is skewed (N-2), its disk is nearly full (W-13) or
- * slow (Q-12), or another region is preferred.
+ * slow (Q-12), its apply is far behind (K-13), or another region is preferred.
  */
 import type { MonotonicMs, NodeId } from '../../base/brand.ts';
 import type { DiskSpeeds } from './health/disk-speeds.ts';
 import type { Reconfiguration } from './membership/reconfiguration.ts';
 import type { ReadLeaseGrantor } from './reads/grantor.ts';
+import type { CommitTimes } from './replication/commit-times.ts';
 import type { Peers } from './replication/peers.ts';
 import { send } from './shared.ts';
 import type { Shared } from './shared.ts';
 import { Transfer } from './transfer.ts';
 import type { TransferBegun } from './transfer.ts';
 
+/** A node applies late if a committed entry has waited for this many election timeouts. A checkpoint takes less. */
+const lateApplyTimeouts = 6;
+
 type LeaderView = {
+  readonly commitTimes: Pick<CommitTimes, 'lagMs'>;
   readonly reconfiguration: Pick<Reconfiguration, 'isUnderWay'>;
   readonly grantor: Pick<ReadLeaseGrantor, 'hasHolders'>;
   readonly speeds: DiskSpeeds;
@@ -112,6 +117,21 @@ export class TransferCoordinator {
     events.push({ kind: 'transferFromSlowDisk', target, syncMs: disk.syncs.median });
   }
 
+  /** Likewise if this leader applies late and another voter does not, because every client waits for the leader (K-13). */
+  checkApply(now: MonotonicMs): void {
+    const { nodeId, memberships, slowLeaderBackoff, events } = this.#shared;
+    const lagTimeouts = this.#applyLagTimeouts(nodeId, now);
+    if (this.state.target !== undefined || lagTimeouts <= lateApplyTimeouts) return;
+    if (!slowLeaderBackoff.isDue(now)) return;
+    const prompt = memberships.latest.membership.voters.filter(
+      (voter) => this.#isHealthy(voter, now) && this.#applyLagTimeouts(voter, now) <= 1,
+    );
+    const target = this.#peers.findMostUpToDate(prompt, now);
+    if (target === undefined || this.begin(target, now).kind !== 'begun') return;
+    slowLeaderBackoff.onAttempt(now);
+    events.push({ kind: 'transferFromLateApply', target });
+  }
+
   /** Likewise for a preferred region; see `PreferredLeader`. */
   checkRegion(now: MonotonicMs): void {
     const { preferredLeader, memberships, persistence, events } = this.#shared;
@@ -130,6 +150,14 @@ export class TransferCoordinator {
   #attemptMs(target: NodeId): number {
     const { syncMs = 0 } = this.#leader.speeds.of(target) ?? {};
     return this.#shared.config.electionTimeoutMs + 4 * syncMs;
+  }
+
+  /** Returns for how many election timeouts the voter's next entry has been committed, in this term. */
+  #applyLagTimeouts(voter: NodeId, now: MonotonicMs): number {
+    const { nodeId, apply, config } = this.#shared;
+    const applied = voter === nodeId ? apply.lastApplied : this.#peers.get(voter)?.appliedIndex;
+    if (applied === undefined) return 0;
+    return this.#leader.commitTimes.lagMs(applied, now) / config.electionTimeoutMs;
   }
 
   #isHealthy(voter: NodeId, now: MonotonicMs): boolean {
@@ -154,14 +182,18 @@ export class TransferCoordinator {
     return this.#peers.findMostUpToDate(current, now);
   }
 
-  /** Returns the most up-to-date voter that is neither skewed (N-2) nor diverged (H-2), preferably with a good disk. */
+  /** Returns the most up-to-date voter that is neither skewed (N-2) nor diverged (H-2), preferably a fast one with space. */
   #findSuccessor(now: MonotonicMs): NodeId | undefined {
     const { divergence, memberships, peerClocks, peerDisks } = this.#shared;
     const voters = memberships.latest.membership.voters.filter(
       (voter) => !peerClocks.isSkewed(voter) && divergence.noticeFor(voter) === undefined,
     );
     const withSpace = voters.filter((voter) => !peerDisks.isLow(voter));
-    const fast = withSpace.filter((voter) => !this.#leader.speeds.seemsSlow(voter));
+    const fast = withSpace.filter(
+      (voter) =>
+        this.#applyLagTimeouts(voter, now) <= lateApplyTimeouts &&
+        !this.#leader.speeds.seemsSlow(voter),
+    );
     return (
       this.#peers.findMostUpToDate(fast, now) ??
       this.#peers.findMostUpToDate(withSpace, now) ??

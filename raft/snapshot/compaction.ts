@@ -41,6 +41,11 @@ export type LogUse = {
   readonly peers: readonly LogIndex[];
 };
 
+/** The log size from which a slow follower pins nothing. Writes are slowed from halfway to `pinBytesMax` on (S-35). */
+export function slowPinBytesOf({ compactAfterBytes, pinBytesMax }: CompactionConfig): number {
+  return compactAfterBytes + (pinBytesMax - compactAfterBytes) / 3;
+}
+
 /** Returns the index to compact to, or undefined if no compaction is due. */
 export function compactionTarget(use: LogUse, config: CompactionConfig): LogIndex | undefined {
   const held = use.applied - use.base;

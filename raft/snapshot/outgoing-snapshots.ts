@@ -37,8 +37,8 @@ type Deps = {
   readonly isShortOfSpace: () => boolean;
   /** True if the peer follows this leader's log, and so will hardly resume. */
   readonly isReplicating: (peer: NodeId) => boolean;
-  /** True if this node leads, and every other member follows its log. */
-  readonly isEveryPeerReplicating: () => boolean;
+  /** True if every other member follows this leader's log, or if this follower's leader names no spool. */
+  readonly isNobodyReceiving: () => boolean;
 };
 
 /** One peer's claim on a snapshot. Without users, the claim ends at `endsAt`. */
@@ -147,8 +147,12 @@ export class OutgoingSnapshots {
   /** Leaves the snapshots that can outlive this process to the state machine, unless nobody will resume them. */
   stop(): void {
     this.#timer?.cancel();
-    for (const [source, { holds, served }] of this.#open) {
-      const isAwaited = [...holds.keys()].some((peer) => peer === 'unknown' || !served.has(peer));
+    const now = this.#deps.clock.monotonic();
+    for (const [source, { holds, served, openedAt }] of this.#open) {
+      // Otherwise each restart would begin the wait for an unknown receiver again.
+      const isAwaited = [...holds.keys()].some((peer) =>
+        peer === 'unknown' ? now < openedAt + shortPauseMs : !served.has(peer),
+      );
       if (source.keep === undefined || !isAwaited) source.close();
     }
     this.#open.clear();
@@ -179,15 +183,12 @@ export class OutgoingSnapshots {
   }
 
   #sweep(): void {
-    const { clock, isShortOfSpace, isReplicating, isEveryPeerReplicating } = this.#deps;
+    const { clock, isShortOfSpace, isReplicating, isNobodyReceiving } = this.#deps;
     const now = clock.monotonic();
     for (const { holds } of this.#open.values()) {
       for (const [peer, hold] of holds) {
         if (hold.endsAt <= now + shortPauseMs) continue;
-        if (
-          isShortOfSpace() ||
-          (peer === 'unknown' ? isEveryPeerReplicating() : isReplicating(peer))
-        )
+        if (isShortOfSpace() || (peer === 'unknown' ? isNobodyReceiving() : isReplicating(peer)))
           hold.endsAt = now + shortPauseMs;
       }
     }

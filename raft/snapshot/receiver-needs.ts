@@ -14,10 +14,14 @@ export type Receivers = {
 };
 
 /** Returns the index after which the log should stay. A receiver without a spool needs all that follows its snapshot. */
-export function findPinnedIndex({ base, spools, offered }: Receivers): LogIndex | undefined {
+export function findPinnedIndex(
+  { base, spools, offered }: Receivers,
+  except: ReadonlySet<NodeId>,
+): LogIndex | undefined {
   const needs = new Map(offered);
   // A follower that has restarted may be past a spool, and waits for the spool to reach its log.
   for (const { peer, index } of spools) needs.set(peer, asLogIndex(Math.max(index, base)));
+  for (const peer of except) needs.delete(peer);
   return [...needs.values()].filter((index) => index >= base).toSorted((a, b) => a - b)[0];
 }
 

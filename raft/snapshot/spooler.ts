@@ -25,6 +25,8 @@ type Deps = Pick<NodeDeps<unknown>, 'stateMachine' | 'clock' | 'checksum' | 'log
 type Parts = {
   readonly store: SpoolStore;
   readonly core: Pick<RaftCore, 'commitIndex' | 'lacksState' | 'isSpoolBehind' | 'appendCommitted'>;
+  /** By how much the spool may grow during the replay. */
+  readonly growthBytesMax: () => number;
   /** Schedules a turn. */
   readonly wake: () => void;
   readonly onFailed: (error: unknown) => void;
@@ -46,6 +48,8 @@ export class Spooler {
   #batch: SpoolBatch | undefined;
   /** The next batch waits until this entry is applied, so the log has at most two unapplied batches. */
   #awaitedIndex = 0;
+  /** The entries that the replay began with, and the bytes by which the rest has grown since. */
+  #progress: { readonly firstCount: number; growthBytes: number } | undefined;
   /** The last queued use of the store; never rejects. */
   #busy: Promise<void> = Promise.resolve();
   #queuedCount = 0;
@@ -80,6 +84,7 @@ export class Spooler {
       this.#state = 'filling';
       this.#batch = undefined;
       this.#awaitedIndex = 0;
+      this.#progress = undefined;
       if (store.range?.last === last) return;
       this.#received = [];
       this.#requestId += 1;
@@ -116,7 +121,7 @@ export class Spooler {
     const range = this.#range;
     if (range === undefined) return;
     const { core } = this.#parts;
-    if (this.isReplaying) this.#replay();
+    if (this.isReplaying) this.#replay(range.last);
     if (this.#queuedCount > 0) return;
     const isReadDue =
       this.isReplaying && this.#batch === undefined && core.commitIndex < range.last;
@@ -144,14 +149,23 @@ export class Spooler {
     );
   }
 
-  #replay(): void {
-    const { core } = this.#parts;
+  /** `last`: the end of the spool. */
+  #replay(last: LogIndex): void {
+    const { core, growthBytesMax } = this.#parts;
+    const count = last - core.commitIndex;
+    const progress = (this.#progress ??= { firstCount: count, growthBytes: 0 });
+    // The spool would fill the disk, and a new snapshot is the shorter way (S-35).
+    if (count > 2 * progress.firstCount && progress.growthBytes > growthBytesMax()) {
+      this.#discard('this node applies writes more slowly than they arrive');
+      return;
+    }
     const batch = this.#batch;
     if (batch === undefined || this.#deps.stateMachine.lastApplied < this.#awaitedIndex) return;
     const { commitIndex } = core;
     if (!core.appendCommitted(batch.entries, batch.term)) return;
     this.#batch = undefined;
     this.#awaitedIndex = commitIndex;
+    progress.growthBytes -= bytesOf(batch.entries.filter(({ index }) => index > commitIndex));
     if (core.commitIndex < (batch.entries.at(-1)?.index ?? 0))
       this.#discard('its entries do not continue the log');
   }
@@ -164,6 +178,7 @@ export class Spooler {
     if (entries.length === 0) return;
     const { clock, logger } = this.#deps;
     const isStored = await this.#parts.store.append({ term: this.#term, entries });
+    if (isStored && this.#progress !== undefined) this.#progress.growthBytes += bytesOf(entries);
     if (isStored) received.splice(0, entries.length);
     else if (this.#retryAt === undefined)
       logger.warn({}, 'the disk has no space for the log that follows the snapshot');
@@ -222,4 +237,8 @@ export class Spooler {
       })
       .catch(onFailed);
   }
+}
+
+function bytesOf(entries: readonly Entry[]): number {
+  return entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
 }

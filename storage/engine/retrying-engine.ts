@@ -12,7 +12,7 @@ import type { Engine, EngineWrite } from './engine.ts';
 const reopenIntervalMs = 3000;
 
 type Deps = {
-  readonly room: Pick<DiskRoom, 'retry' | 'requireRoom'>;
+  readonly room: Pick<DiskRoom, 'retry' | 'requireRoomForCheckpoint'>;
   readonly clock: Clock;
   /** Must close every snapshot of the engine. */
   readonly endViews: () => void;
@@ -23,7 +23,7 @@ export function retryingEngine(engine: Engine, { room, clock, endViews }: Deps):
   const write = async (writes: Iterable<EngineWrite>): Promise<void> => {
     let failure: IoError | undefined;
     const attempt = async (): Promise<void> => {
-      await room.requireRoom();
+      await room.requireRoomForCheckpoint();
       if (failure !== undefined) {
         if (clock.monotonic() < reopenedAt + reopenIntervalMs) throw failure;
         reopenedAt = clock.monotonic();

@@ -25,6 +25,8 @@ export type DiskBudget = {
   readonly logBytes: number;
   /** It grows to this size for a member or a backup that lags. */
   readonly pinnedLogBytes: number;
+  /** Committed entries that wait for apply, and so cannot be cut from the log. */
+  readonly unappliedBytes: number;
   /** The change log. */
   readonly historyBytes: number;
   /** Garbage that is tolerated however little data is live: this much each in value files and tables. */
@@ -52,6 +54,7 @@ export function diskBudget(totalBytes: number, pressure: DiskPressure = 'none'):
     logBytes: Math.max(fileBytes, shrunk(part(12, 512))),
     // A member that is only a moment behind must not need a snapshot.
     pinnedLogBytes: Math.max(4 * fileBytes, shrunk(part(6, 2048))),
+    unappliedBytes: part(32, 64),
     historyBytes: shrunk(part(24, 256)),
     garbageBytes: shrunk(part(32, 64)),
     releasedBlobBytes: shrunk(part(24, Infinity)),

@@ -4,6 +4,8 @@
  *
  * Reads need a leader, which needs a little space for the log and the file `peers`. These writes, and all writes of a
  * start, may take it from the ballast. A start never waits: without ballast it fails.
+ *
+ * If the log itself has filled the disk, only checkpoints can free space, so they get the ballast and the margin (W-21).
  */
 import type { Clock } from '../../base/clock.ts';
 import { smallWriteBufferBytes } from '../../base/memory-budget.ts';
@@ -33,6 +35,8 @@ const ballastBytesMin = 12 * mib;
 /** A start also copies the last segment, and turns LevelDB's log into a table: a small write buffer and a checkpoint. */
 const startTableBytes = 24 * mib;
 const ballastFraction = 1 / 8;
+/** A log fills the disk if it awaits checkpoints for this share of the reserve, which is more than any ballast. */
+const awaitingReserveFraction = 1 / 2;
 
 type Options = {
   readonly directory: string;
@@ -47,6 +51,8 @@ export class DiskRoom {
   readonly disk: Disk;
   /** Set by `measure` at the start, and then by the disk monitor. Read it at every use. */
   budget: DiskBudget = diskBudget(Infinity);
+  /** Returns the size of the committed entries that await a checkpoint. Set by the node. */
+  awaitingBytes: () => number = () => 0;
   readonly #directory: string;
   readonly #writeBufferBytesMax: number;
   readonly #deps: Deps;
@@ -148,6 +154,14 @@ export class DiskRoom {
     });
   }
 
+  /** Like `requireRoom`, for a write of the live state. */
+  async requireRoomForCheckpoint(): Promise<void> {
+    if (this.#phase === 'starting' || (await this.hasRoom(0))) return;
+    if (!this.#isFilledByLog) return await this.requireRoom();
+    // LevelDB recovers from a failed write only by a reopen, so the ballast goes before that write.
+    while ((await this.#ballast?.release()) === true) if (await this.hasRoom(0)) return;
+  }
+
   /** Grows the ballast, in the background and by at most `spareBytes`, to what a start with this log needs. */
   fillBallast(sizes: {
     readonly logBytes: number;
@@ -181,6 +195,10 @@ export class DiskRoom {
     await this.#filling;
   }
 
+  get #isFilledByLog(): boolean {
+    return this.awaitingBytes() > awaitingReserveFraction * this.budget.reserveBytes;
+  }
+
   get #extraBufferBytes(): number {
     return Math.max(0, this.writeBufferBytes - smallWriteBufferBytes);
   }
@@ -191,7 +209,7 @@ export class DiskRoom {
   }
 
   async #takeBallast(isUrgent: boolean): Promise<boolean> {
-    if (this.#phase !== 'starting') {
+    if (this.#phase !== 'starting' && !this.#isFilledByLog) {
       if (!isUrgent || this.#takenCount >= runningFilesMax) return false;
       this.#takenCount += 1;
     }

@@ -9,6 +9,7 @@ const mib = 1024 * 1024;
 test('without a budget, the parts keep their defaults', () => {
   expect(memorySizes(undefined)).toMatchObject({
     logWindowBytes: defaultCoreConfig.windowBytesMax,
+    unappliedBytes: defaultCoreConfig.applyAheadBytesMax,
     requestBytes: limits.arrivingBytesMax,
   });
 });
@@ -30,6 +31,7 @@ const sizesInMib = {
   openTableBytes: [16, 64, 256, 256],
   writeBufferBytes: [4, 16, 32, 32],
   logWindowBytes: [4, 16, 16, 16],
+  unappliedBytes: [16, 64, 64, 64],
   requestBytes: [16, 64, 64, 64],
 };
 

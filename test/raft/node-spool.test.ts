@@ -8,10 +8,11 @@ import { entriesOf, openSpool } from '../support/wal/spool.ts';
 const lastOf = (sent, kind) => sent.findLast(({ message }) => message.kind === kind)?.message;
 
 /** Starts a follower that is receiving a snapshot at index 40. */
-async function startReceiver() {
+async function startReceiver(compaction = {}) {
   const stored = await openSpool();
   const started = startNode([alone, other, third], {
     spool: stored.spool,
+    compaction,
     checksum: entryChecksum,
   });
   const { clock, node, sent, membership } = started;
@@ -77,6 +78,19 @@ describe('the receiver of a snapshot', () => {
     machine.drain();
     await clock.run();
     expect(node.status().lastApplied).toBe(110);
+  });
+
+  it('discards a spool that grows during the replay (S-35)', async () => {
+    const { feed, report, install, machine, disk } = await startReceiver({
+      compactAfterBytes: 5000,
+    });
+    for (let after = 40; after < 100; after += 10) await feed(after, after + 10);
+    machine.isFull = true;
+    await install();
+    for (let after = 100; after < 180; after += 10) await feed(after, after + 10);
+    expect(await report()).toMatchObject({ last: 180, isReplaying: true });
+    await feed(180, 190);
+    expect([await report(), disk.paths()]).toEqual([undefined, []]);
   });
 
   it("replays nothing before it has reached the sender's term", async () => {
@@ -163,6 +177,23 @@ async function startSender(compaction = {}) {
   };
   return { ...started, transfers, index, write, report, respond };
 }
+
+it('a follower soon drops a snapshot from before its start, unless the leader names a spool (S-5)', async () => {
+  let isClosed = false;
+  const keptSnapshots = [{ close: () => (isClosed = true) }];
+  const { clock, node } = startNode([alone, other, third], { keptSnapshots });
+  const follow = async (spools?) => {
+    const message = { kind: 'heartbeat', commitIndex: 0, round: 1, spools };
+    for (let ms = 0; ms < 35_000; ms += 400) {
+      node.receive([{ from: other, to: alone, term: 3, message }]);
+      await clock.advance(400);
+    }
+  };
+  await follow([{ peer: third, index: 1, isBehind: false }]);
+  expect(isClosed).toBe(false);
+  await follow();
+  expect(isClosed).toBe(true);
+});
 
 describe('the leader', () => {
   it('compacts what the spool has, and continues with appends after the replay', async () => {

@@ -208,6 +208,10 @@ export class Cluster {
     return this.#options.node.replaceDeadAfterMs !== undefined;
   }
 
+  get hasSlowApply(): boolean {
+    return this.#options.node.hasSlowApply === true;
+  }
+
   get hasLogRot(): boolean {
     return this.#options.node.hasLogRot === true;
   }

@@ -84,6 +84,12 @@ function withLogSkips(node: NodeProcessOptions, seed: number): NodeProcessOption
   };
 }
 
+/** Nodes apply slowly, with limits that a short run reaches and that `BacklogChecker` can count (K-12). */
+export function withSlowApply(node: NodeProcessOptions): NodeProcessOptions {
+  const core = { ...narrow(8), applyLagEntriesMax: 16, windowBytesMax: 1 };
+  return { ...node, core, hasSlowApply: true };
+}
+
 const spareHostsMax = 6;
 
 export function drawPlan(seed: number): Plan {
@@ -122,12 +128,13 @@ export function drawPlan(seed: number): Plan {
     keyCount: pick(random, [2, 4, 8]),
     valueBytes: pick(random, [8, 8, 200]),
   };
+  const node = [0, 29, 31].includes(seed % 32) ? withSlowApply(plan.node) : plan.node;
   const upgrade = streamOf(seed, 'upgrade');
   const sessionShare = pick(random, [0, 0.5, 1]);
   const sessionCount = pick(random, [1, 2, 4]);
   return {
     ...plan,
-    node: seed % 8 === 3 ? withLogSkips(plan.node, seed) : plan.node,
+    node: seed % 8 === 3 ? withLogSkips(node, seed) : node,
     // Large enough to be stored raw from cluster version 2 on.
     valueBytes: chance(streamOf(seed, 'raw values'), 0.1) ? 2100 : plan.valueBytes,
     upgradeAtMs: usesQuotas(seed)

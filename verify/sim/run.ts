@@ -159,7 +159,7 @@ class Run implements NodeProbe {
     const group = {
       hosts: cluster.allHosts,
       first,
-      inflightMessagesMax: this.#plan.node.core.inflightMessagesMax,
+      core: this.#plan.node.core,
       hasReadLeases: this.#plan.regions !== undefined,
     };
     this.#raft = new RaftCheckers(group, cluster, this.#findings);

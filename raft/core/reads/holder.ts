@@ -5,6 +5,7 @@
 import type { LogIndex, MonotonicMs } from '../../../base/brand.ts';
 import type { MessageOf } from '../message.ts';
 import type { ReadTicket } from '../ready.ts';
+import { applyBacklog } from '../shared.ts';
 import type { Shared } from '../shared.ts';
 import { mayHoldReadLease } from './read-lease.ts';
 import type { ReadLeaseGrant } from './read-lease.ts';
@@ -14,6 +15,8 @@ type Lease = { readonly id: number; readonly until: number; readonly floor: LogI
 
 /** Requests that await their grant, several leases' worth. The oldest are dropped first. */
 const requestsMax = 64;
+/** A holder gives up its lease before it withholds acknowledgements, or all commits would go at its pace (K-12). */
+const backlogMax = 1 / 2;
 
 export class ReadLeaseHolder {
   readonly #shared: Shared;
@@ -78,6 +81,7 @@ export class ReadLeaseHolder {
   get #isEligible(): boolean {
     const { nodeId, config, memberships, apply, divergence, shutdown } = this.#shared;
     if (!mayHoldReadLease(memberships.latest.membership, nodeId)) return false;
+    if (applyBacklog(this.#shared) > backlogMax) return false;
     return config.leaseEnabled && !apply.isBlocked && !divergence.isDiverged && !shutdown.hasBegun;
   }
 

@@ -63,6 +63,8 @@ export class Progress {
   lastContact: MonotonicMs | undefined;
   /** The stamp of its latest heartbeat response, to echo back (see `Freshness`). */
   stamp: number | undefined;
+  /** From that response. */
+  appliedIndex: LogIndex | undefined;
   /** The leader's current round when `matchIndex` last advanced. */
   #matchedInRound = 0;
 

@@ -22,6 +22,7 @@ const feedFrom = (
   new ApplyFeed(asLogIndex(lastApplied), {
     logBase: asLogIndex(0),
     aheadBytesMax: 1e6,
+    aheadEntriesMax: 1e6,
     batchBytesMax: 1e6,
     ...bounds,
   });
@@ -58,6 +59,13 @@ it('stays a bounded distance ahead of the state machine', () => {
   feed.onApplied(asLogIndex(3));
   expect(feed.lastApplied).toBe(3);
   expect([take(feed, 5), take(feed, 5)]).toEqual([[4], [5]]);
+});
+
+it('stays a bounded number of entries ahead too', () => {
+  const feed = feedFrom(0, { aheadEntriesMax: 3 });
+  expect([take(feed, 9), take(feed, 9)]).toEqual([[1, 2, 3], []]);
+  feed.onApplied(asLogIndex(2));
+  expect(take(feed, 9)).toEqual([4, 5]);
 });
 
 it('ignores a late or duplicate applied index', () => {

@@ -24,6 +24,7 @@ type Sent = {
   readonly end: (outcome: SnapshotOutcome) => Promise<void>;
 };
 
+const no = (): boolean => false;
 const readNothing = async (): Promise<undefined> => await Promise.resolve(undefined);
 
 /** The applied index increases by one with every opened view. */
@@ -246,21 +247,37 @@ it.each(['isShortOfSpace', 'isReplicating'] as const)('%s shortens that time', a
 
 it('a snapshot from before a restart stays only while some peer may resume it', async () => {
   const clock = new ManualClock();
-  const facts = { isEveryPeerReplicating: false, isClosed: false };
+  const facts = { isNobodyReceiving: false, isClosed: false };
   const deps = {
     clock,
     isDiskLow: () => false,
     isShortOfSpace: () => false,
-    isEveryPeerReplicating: () => facts.isEveryPeerReplicating,
+    isNobodyReceiving: () => facts.isNobodyReceiving,
   };
   const outgoing = new OutgoingSnapshots(deps, [{ close: () => (facts.isClosed = true) }]);
   await clock.advance(600_000);
   expect(facts.isClosed).toBe(false);
-  facts.isEveryPeerReplicating = true;
+  facts.isNobodyReceiving = true;
   await clock.advance(31_000);
   expect(facts.isClosed).toBe(true);
   outgoing.stop();
 });
+
+it.each([
+  [5000, false],
+  [60_000, true],
+])(
+  'a restart after %i ms drops a kept snapshot that nobody has asked for: %s',
+  async (ms, expected) => {
+    const clock = new ManualClock();
+    let isClosed = false;
+    const deps = { clock, isDiskLow: no, isShortOfSpace: no, isNobodyReceiving: no };
+    const outgoing = new OutgoingSnapshots(deps, [{ keep: no, close: () => (isClosed = true) }]);
+    await clock.advance(ms);
+    outgoing.stop();
+    expect(isClosed).toBe(expected);
+  },
+);
 
 it("the receiver's verification counts as progress", async () => {
   const { clock, running, closed, sending } = await breakTransfer();

@@ -86,6 +86,23 @@ test('the state takes no ballast, the log takes half, and a start takes the rest
   expect(await ballast()).toBe(0);
 });
 
+test('if the log has filled the disk, checkpoints get the ballast and the margin (W-21)', async () => {
+  const { disk, clock, room, ballast } = await setUp({ hasBallast: true });
+  let writes = 0;
+  const level = { write: async () => void (writes += await Promise.resolve(1)), reopen: onFatal };
+  const engine = retryingEngine(level, { room, clock, endViews: onFatal });
+  disk.isFull = true;
+  room.awaitingBytes = () => room.budget.reserveBytes / 4;
+  const writing = engine.write([]);
+  await clock.advance(2000);
+  expect([writes, await ballast()]).toEqual([0, 6]);
+  room.awaitingBytes = () => room.budget.reserveBytes;
+  await expect(room.requireRoom()).rejects.toThrow('no space left');
+  await clock.advance(250);
+  expect([writes, await ballast()]).toEqual([1, 0]);
+  await writing;
+});
+
 test('a snapshot that arrives waits for space, and then goes on where it was', async () => {
   const { disk, clock, room } = await setUp();
   const sender = await openMachine(new MemoryDirectory(), immediateClock);

@@ -15,6 +15,7 @@ import type {
   Envelope,
   Membership,
   SnapshotSender,
+  SnapshotSource,
   SpoolStore,
 } from '../../../raft/index.ts';
 import type { EntryChecksum } from '../../../raft/core/types.ts';
@@ -48,6 +49,7 @@ export function startNode(
     readonly config?: Partial<CoreConfig>;
     readonly snapshots?: SnapshotSender;
     readonly spool?: SpoolStore;
+    readonly keptSnapshots?: readonly SnapshotSource[];
     readonly checksum?: EntryChecksum;
     readonly logger?: Logger;
     /** Changes the log before the node starts. */
@@ -67,7 +69,7 @@ export function startNode(
     membership,
   );
   options.prepare?.(log);
-  const machine = new ListMachine();
+  const machine = Object.assign(new ListMachine(), { keptSnapshots: options.keptSnapshots ?? [] });
   const sent: Envelope[] = [];
   const fatal: unknown[] = [];
   const installed: number[] = [];

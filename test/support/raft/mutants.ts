@@ -183,6 +183,20 @@ export const walkMutants: readonly WalkMutant[] = [
 
 export const scriptMutants: readonly ScriptMutant[] = [
   {
+    rule: 'K-12: uncommitted entries count as a backlog',
+    file: 'shared.ts',
+    find: `apply.backlog(persistence.log, persistence.commitIndex)`,
+    replace: `apply.backlog(persistence.log, persistence.log.last.index)`,
+    script: 'slow-apply-and-a-long-uncommitted-tail',
+  },
+  {
+    rule: 'K-12: a holder keeps its lease however much it has left to apply',
+    file: 'reads/holder.ts',
+    find: `applyBacklog(this.#shared) > backlogMax`,
+    replace: `false`,
+    script: 'read-lease-of-a-holder-that-applies-late',
+  },
+  {
     rule: 'L-3: a late write marks a newer entry as durable',
     file: 'log.ts',
     find: `for (const write of this.#writes) write.lastIndex = Math.min(write.lastIndex, lastIndex);`,

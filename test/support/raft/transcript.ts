@@ -261,6 +261,8 @@ function describeEvent(node: number, event: CoreEvent): string | undefined {
       return `n${node} installs a snapshot up to ${event.last.index}/${event.last.term}`;
     case 'transferFromSlowDisk':
       return `n${node} leaves its slow disk to n${numberOf(event.target)}`;
+    case 'transferFromLateApply':
+      return `n${node} applies late, and transfers to ${nameOf(event.target)}`;
     case 'transferToPreferred':
       return `n${node} transfers to ${nameOf(event.target)}, whose region is preferred`;
     case 'transferAborted':

@@ -4,6 +4,7 @@
  */
 import { defaultCoreConfig } from '../../../raft/index.ts';
 import type { SimMutant } from './apply-mutant.ts';
+import { backlogMutants } from './backlog-mutants.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { copyMutants } from './copy-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
@@ -674,6 +675,7 @@ export const simMutants: readonly SimMutant[] = [
   ...usageMutants,
   ...signingKeyMutants,
   ...slowReadMutants,
+  ...backlogMutants,
   ...groupMutants,
   ...indexMutants,
   ...transferMutants,

@@ -174,7 +174,7 @@ const checkLag: NodeCheck = (member, view) => {
     code: isNew ? 'NODE_JOINING' : 'NODE_LAGS',
     severity: isNew ? 'note' : 'warning',
     problem: isNew ? `${name} ${awaited}: it ${reason}` : `${name} ${reason}`,
-    remedy: `Watch ${status.health?.snapshot ? 'the time left' : 'its LAG'}. If that does not shrink, its disk or network is slower than the writes: reduce the load, or use a faster machine.`,
+    remedy: `Watch ${status.health?.snapshot ? 'the time left' : 'its LAG'}. If that does not shrink, its disk, CPU or network is slower than the writes: reduce the load, or use a faster machine.`,
     command: status.health?.snapshot ? 'kvorum status' : 'kvorum members',
     runbook: 'a-node-lags',
   };

@@ -17,6 +17,7 @@ import { operatorFaults } from './operator-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { rareFaults } from './rare-faults.ts';
 import { regionFaults } from './region-faults.ts';
+import { slowApply } from './slow-apply.ts';
 import { timeoutFaults } from './timeout-faults.ts';
 
 const generalKinds: readonly FaultKind[] = [
@@ -73,6 +74,7 @@ export const faultKinds: readonly FaultKind[] = [
   ...holderFaults,
   ...regionFaults,
   ...logFaults,
+  slowApply,
   ...groupFaults,
   groupMembers,
 ];
@@ -119,9 +121,10 @@ export class FaultSchedule {
     const share = pick(random, [0.15, 0.4, 0.7]);
     const some = kinds.filter(({ name }) => staged?.includes(name) ?? chance(random, share));
     const rot = hasRegions || !cluster.hasLogRot ? [] : hasGroups ? damageInGroups : logFaults;
+    const added = cluster.hasSlowApply ? [...rot, slowApply] : rot;
     this.#kinds = [
       ...(some.length > 0 || staged !== undefined ? some : kinds),
-      ...rot.filter(({ name }) => staged?.includes(name) ?? true),
+      ...added.filter(({ name }) => staged?.includes(name) ?? true),
     ];
   }
 

@@ -83,11 +83,11 @@ export class GroupSimulation implements World {
   async start(): Promise<void> {
     const { cluster, findings } = this;
     const { hasReadLeases, node } = this.#plan;
-    const { inflightMessagesMax } = node.core;
+    const { core } = node;
     const spares = cluster.allHosts.slice(cluster.hosts.length);
     for (const [number, hosts] of cluster.groups.entries()) {
       const first = await cluster.bootstrap(number);
-      const group = { hosts: [...hosts, ...spares], first, hasReadLeases, inflightMessagesMax };
+      const group = { hosts: [...hosts, ...spares], first, hasReadLeases, core };
       this.checkers.set(number, new RaftCheckers(group, cluster, findings));
     }
     this.setClocks();

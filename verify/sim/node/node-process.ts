@@ -49,6 +49,7 @@ import type { Network } from '../world/network.ts';
 import type { Scheduler } from '../world/scheduler.ts';
 import { grpcAddressOf, hostNumberOf, nodeDirectory } from './addresses.ts';
 import { openClientPort, type ClientPort } from './client-port.ts';
+import { delayApplies } from './delay-applies.ts';
 import { observerFor } from './observer.ts';
 import { peerPortOf } from './peer-port.ts';
 import type { PeerPort } from './peer-port.ts';
@@ -81,6 +82,8 @@ export type NodeProcessOptions = {
   readonly bulkWriteBytes?: number | undefined;
   /** The run has the fault `log-rot`. */
   readonly hasLogRot?: boolean;
+  /** The run has the fault `slow-apply`. */
+  readonly hasSlowApply?: boolean;
   /** Limits at which a short run reaches S-17. `failureShare` of those transfers break, whatever the faults. */
   readonly logSkip?: LogSkipLimits & { readonly failureShare: number };
   readonly slowReads?: SlowReadOptions | undefined;
@@ -226,6 +229,7 @@ export class NodeProcess {
       onFatal,
     });
     slowReads?.watch(parts.stores.stateMachine);
+    if (options.hasSlowApply === true) delayApplies(parts.stores.stateMachine, host);
     // As `cmd/serve` does with its client ports. Otherwise a relayed call could reach the closed state.
     if (options.groups) shared.opened.add(async () => await parts.relay.drain(relayDrainMs));
     return new NodeProcess(parts, { dataDir, peerSide }, deps);

@@ -1,11 +1,12 @@
 /** All checkers of one Raft group that need no knowledge of its commands. */
 import { decodeMembership } from '../../../raft/index.ts';
-import type { Entry, EntryId, Envelope, LogWrite } from '../../../raft/index.ts';
+import type { CoreConfig, Entry, EntryId, Envelope, LogWrite } from '../../../raft/index.ts';
 import type { Applied } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { NodeProbe } from '../node/probe.ts';
 import type { Findings } from '../world/findings.ts';
 import type { Host } from '../world/host.ts';
+import { BacklogChecker } from './backlog-checker.ts';
 import { LogTimeChecker } from './log-time-checker.ts';
 import { MembershipInvariants } from './membership-invariants.ts';
 import { ProgressChecker } from './progress-checker.ts';
@@ -19,7 +20,7 @@ type RaftGroup = {
   readonly hosts: readonly Host[];
   /** The entry that the bootstrap has written. */
   readonly first: Entry;
-  readonly inflightMessagesMax: number;
+  readonly core: CoreConfig;
   readonly hasReadLeases: boolean;
 };
 
@@ -32,6 +33,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
   readonly #quorums: QuorumChecker;
   readonly #logTimes: LogTimeChecker;
   readonly #readLeases: ReadLeaseChecker | undefined;
+  readonly #backlogs: BacklogChecker | undefined;
   #membershipIndex: number;
 
   constructor(group: RaftGroup, cluster: Cluster, findings: Findings) {
@@ -45,12 +47,13 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
       findings,
     );
     this.protocol = protocol;
-    this.progress = new ProgressChecker(group.inflightMessagesMax, findings);
+    this.progress = new ProgressChecker(group.core.inflightMessagesMax, findings);
     this.#cluster = cluster;
     this.#stalls = new StallChecker(timeouts, findings);
     this.#quorums = new QuorumChecker(timeouts, findings);
     this.#logTimes = new LogTimeChecker(findings);
     if (group.hasReadLeases) this.#readLeases = new ReadLeaseChecker(timeouts, protocol, findings);
+    if (cluster.hasSlowApply) this.#backlogs = new BacklogChecker(group.core, findings);
     this.#memberships = new MembershipInvariants(
       {
         numberOf,
@@ -66,6 +69,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
   onStarted(host: Host, started: Parameters<NodeProbe['onStarted']>[1]): void {
     this.protocol.onStarted(host, started);
     this.#memberships.onStarted(host, started.log);
+    this.#backlogs?.onStarted(host, started.log.lastIndex);
   }
 
   onDied(host: Host): void {
@@ -103,6 +107,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
 
   onReceived(host: Host, envelope: Envelope): void {
     this.#quorums.onReceived(host, envelope);
+    this.#backlogs?.onReceived(host, envelope);
   }
 
   onApplied(host: Host, entries: readonly Entry[], results: readonly Applied[]): void {
@@ -127,6 +132,8 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
     this.#readLeases?.check(host, status);
     const process = this.#cluster.processOn(host.number);
     if (process !== undefined) this.#logTimes.check(host.name, process.stateMachine);
+    if (status.lastApplied + 1 >= (process?.firstIndex ?? Infinity))
+      this.#backlogs?.check(host, status);
     // A node that is shutting down only waits for its disk; it no longer acts as leader.
     if (process?.isClosing === true) return;
     this.#stalls.check(host, status);

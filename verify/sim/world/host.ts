@@ -99,6 +99,8 @@ export class Host {
   syncMs = 0;
   /** When a sync last completed, on the monotonic clock. */
   syncedAt = 0;
+  /** How long the state machine rests after each entry; see `delayApplies`. */
+  applyMs = 0;
   /** How long a new connection waits until the process accepts it. */
   acceptMs = 0;
   /** A timer of `slackFromMs` or more takes at least this long, so that idle hours cost few events. */
@@ -240,6 +242,7 @@ export class Host {
   endSlowness(): void {
     this.syncMs = 0;
     this.acceptMs = 0;
+    this.applyMs = 0;
     this.resumeDisk();
   }
 
