@@ -80,6 +80,13 @@ export function describeUnknownMutation(kind: number | undefined): string {
   return `Invalid mutation kind or arguments: the kind ${kind} is unknown.`;
 }
 
+/** Tells a node's UNIMPLEMENTED, which has no details, from that of a proxy. The last wording is that of grpc-js. */
+export function saysUnknownMethod(message: string): boolean {
+  return /^(?:the method \S+ is not implemented here|this method is not served on|only watches, |The server does not implement the method)/.test(
+    message,
+  );
+}
+
 /** How a node refuses a valid request that uses a feature of a later release. */
 const unknownFeatures = {
   mutation: /^Invalid mutation kind or arguments: the kind \d+ is unknown\./,

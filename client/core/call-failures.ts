@@ -1,17 +1,28 @@
 /**
  * Converts a failed gRPC call to a `KvorumCallError`, using the node's error details if there are any. Without them,
- * the outcome is "not-applied" only if the request was never sent or gRPC rejected it before any handler ran.
+ * the outcome is "not-applied" only if the request was never sent, or the node says that it lacks the method. A status alone
+ * proves nothing: nginx responds with 404 or 405 after a node has timed out, if its `error_page` is missing or static.
  */
 import type { CallEnd } from '../../base/call-end.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { saysUnknownMethod } from '../../base/pinned-messages.ts';
 import { decodeFailureDetail } from '../../api/wire/status.ts';
 import { KvorumCallError } from './errors.ts';
 
-/** Codes that gRPC returns before a handler runs. Not RESOURCE_EXHAUSTED: a proxy may return that after forwarding. */
-const preHandlerCodes: ReadonlySet<number> = new Set([
+/** With these HTTP statuses and gRPC codes, a proxy usually refuses a request without passing it on. */
+const refusalStatuses: readonly number[] = [400, 401, 403, 404, 405, 413, 415, 431];
+const refusalCodes: readonly number[] = [
   grpcCodes.INVALID_ARGUMENT,
+  grpcCodes.NOT_FOUND,
+  grpcCodes.PERMISSION_DENIED,
   grpcCodes.UNIMPLEMENTED,
-]);
+  grpcCodes.UNAUTHENTICATED,
+];
+
+const bareCodes: Readonly<Record<number, string>> = {
+  [grpcCodes.DEADLINE_EXCEEDED]: 'DEADLINE_EXCEEDED',
+  [grpcCodes.UNAUTHENTICATED]: 'UNAUTHENTICATED',
+};
 
 /** What a proxy returns while it reaches no node. Any other HTTP status means that the server is not a node. */
 const transientStatuses: ReadonlySet<number> = new Set([429, 502, 503, 504]);
@@ -21,15 +32,46 @@ export function isNonGrpcServer({ httpStatus }: Pick<KvorumCallError, 'httpStatu
   return httpStatus !== undefined && !transientStatuses.has(httpStatus);
 }
 
+/** Returns true for a refusal without a node's error details. Retrying it rarely helps, and its outcome is unknown. */
+export function isBareRefusal(error: unknown): error is KvorumCallError {
+  if (!(error instanceof KvorumCallError) || error.outcome !== 'unknown') return false;
+  const { code, grpcCode, httpStatus = 0 } = error;
+  const isBare = code === 'GRPC' || code === 'UNAUTHENTICATED';
+  return isBare && (refusalStatuses.includes(httpStatus) || refusalCodes.includes(grpcCode));
+}
+
+/** For a response to a gRPC-Web call that is plain HTTP. With `hasOthers`, a refusal is retried at another URL. */
+export function httpError(
+  httpStatus: number,
+  endpoint: string,
+  hasOthers: boolean,
+): KvorumCallError {
+  if (httpStatus === 401) {
+    const message = 'Invalid access token.';
+    return statusError({ kind: 'responded', code: grpcCodes.UNAUTHENTICATED, message }, endpoint);
+  }
+  const why = httpStatus === 431 ? 'as the token is too long' : 'not as a Kvorum database';
+  return new KvorumCallError(`${endpoint} responded with HTTP status ${httpStatus}, ${why}`, {
+    code: 'GRPC',
+    retryable: hasOthers || !refusalStatuses.includes(httpStatus),
+    outcome: 'unknown',
+    grpcCode: grpcCodes.UNAVAILABLE,
+    endpoint,
+    httpStatus,
+  });
+}
+
 export function statusError(
   end: Extract<CallEnd, { kind: 'responded' }>,
   endpoint: string,
 ): KvorumCallError {
   const { code: grpcCode, message, details } = end;
+  const lacksMethod = grpcCode === grpcCodes.UNIMPLEMENTED && saysUnknownMethod(message);
   return new KvorumCallError(message, {
-    code: grpcCode === grpcCodes.DEADLINE_EXCEEDED ? 'DEADLINE_EXCEEDED' : 'GRPC',
-    retryable: grpcCode === grpcCodes.UNAVAILABLE,
-    outcome: preHandlerCodes.has(grpcCode) ? 'not-applied' : 'unknown',
+    code: bareCodes[grpcCode] ?? 'GRPC',
+    // A proxy has no route while it reloads its configuration.
+    retryable: grpcCode === grpcCodes.UNAVAILABLE || grpcCode === grpcCodes.NOT_FOUND,
+    outcome: lacksMethod ? 'not-applied' : 'unknown',
     grpcCode,
     endpoint,
     ...(details && decodeFailureDetail(details)),
@@ -48,6 +90,14 @@ export function toCallError(end: CallEnd, endpoint: string): KvorumCallError {
     endpoint,
     httpStatus,
   });
+}
+
+/** For the status OK without a message, which would decode as an absent key, an empty list or a success. */
+export function emptyResponseError(endpoint: string): KvorumCallError {
+  return toCallError(
+    { kind: 'unknown', reason: 'malformed', message: `${endpoint} sent no response` },
+    endpoint,
+  );
 }
 
 export function deadlineError(endpoint: string, wasSent: boolean, hint = ''): KvorumCallError {

@@ -11,7 +11,13 @@ export { streamBackup } from './streams/backup-stream.ts';
 export type { BackupRequest } from './streams/backup-stream.ts';
 export { BlobClient } from './blob-client.ts';
 export type { BlobPart } from './blob-client.ts';
-export { isNonGrpcServer } from './call-failures.ts';
+export {
+  deadlineError,
+  httpError,
+  isBareRefusal,
+  isNonGrpcServer,
+  statusError,
+} from './call-failures.ts';
 export { SigningKeyClient } from './admin/signing-key-client.ts';
 export { CatalogClient } from './admin/catalog-client.ts';
 export type { DatabaseEntry, TokenEntry } from './admin/catalog-client.ts';

@@ -48,8 +48,10 @@ export function explainOlderNode(
   );
 }
 
+/** False for a proxy's UNIMPLEMENTED. An export would otherwise conclude that the database has no indexes. */
 export function isUnknownMethod(error: unknown): error is KvorumCallError {
-  return error instanceof KvorumCallError && error.grpcCode === grpcCodes.UNIMPLEMENTED;
+  if (!(error instanceof KvorumCallError)) return false;
+  return error.grpcCode === grpcCodes.UNIMPLEMENTED && error.outcome === 'not-applied';
 }
 
 /** Returns any other error unchanged. */

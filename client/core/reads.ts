@@ -16,6 +16,7 @@ import {
 } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
 import { attemptTiming } from './attempt.ts';
+import { emptyResponseError } from './call-failures.ts';
 import { afterSilence } from './link-pace.ts';
 import { checkTransaction, explainUnknownMethod, requireExpiries } from './older-nodes.ts';
 import { ReleasedViews } from './released-views.ts';
@@ -113,14 +114,15 @@ export class Reads {
           pageMs,
         };
         const messages = listOn(channel, request, timing, clock);
-        return { first: await messages.next(), rest: messages };
+        const { value } = await messages.next();
+        if (!value) throw emptyResponseError(channel.endpoint);
+        return { first: value, rest: messages };
       })
       .catch((error: unknown) => {
         throw attempts.explain(error);
       });
     try {
-      if (first.done === true) return;
-      const page = decodeListResponse(first.value);
+      const page = decodeListResponse(first);
       attempts.succeed(page.readAt);
       // A list also shows which keys are absent.
       seen.add(page.readAt.versionstamp);

@@ -150,7 +150,7 @@ export class Router {
       if (near === undefined) this.hints?.learn(channel);
     };
     const onFailure = (error: KvorumCallError, backoffMs: number): number => {
-      if (tokenUse?.shouldRenew(error) === true) return 0;
+      if (tokenUse?.shouldRenew(error, policy.purpose === 'write') === true) return 0;
       learn();
       if (policy.mayBeImpossible !== true && limits.signal?.aborted !== true)
         connection?.onFailure(error, attemptedAt);

@@ -6,6 +6,7 @@
  * acknowledgement to the cluster, the abandoned one can no longer be applied.
  */
 import type { SessionRequest } from '../../api/model/index.ts';
+import { isBareRefusal } from './call-failures.ts';
 import type { AtomicOutcome, AtomicWrite } from './codec/kv-codec.ts';
 import { type KvorumCallError, notApplied } from './errors.ts';
 
@@ -102,6 +103,7 @@ const isSessionError = ({ code }: KvorumCallError): boolean => code.startsWith('
 /** Combines the outcomes of one write's attempts. */
 export class SessionAttempts {
   #mayBeApplied = false;
+  #refusalCount = 0;
 
   get mayBeApplied(): boolean {
     return this.#mayBeApplied;
@@ -111,6 +113,8 @@ export class SessionAttempts {
   mayRetry(error: KvorumCallError): boolean {
     if (isSessionError(error)) return false;
     if (error.outcome === 'unknown') this.#mayBeApplied = true;
+    // One more attempt has a renewed token, or finds the result. Further attempts would upload a refused body until the timeout.
+    if (isBareRefusal(error) && !error.retryable) return (this.#refusalCount += 1) === 1;
     // A write that timed out unsent was queued behind a node that is not reading.
     const isStuck = error.code === 'DEADLINE_EXCEEDED';
     return error.outcome === 'unknown' || isStuck || error.retryable;

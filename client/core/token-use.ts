@@ -54,9 +54,10 @@ export class TokenUse {
 
   /**
    * Call this when an attempt fails. Returns true if the next attempt should follow at once, with another token, and false
-   * if the usual rules apply. Throws `error` if `next` failed, or if a renewal did not help.
+   * if the usual rules apply. Throws `error` if `next` failed, or if a renewal did not help. The usual rules apply to a
+   * write of unknown outcome, which a proxy may have passed on before it refused the token.
    */
-  shouldRenew(error: KvorumCallError): boolean {
+  shouldRenew(error: KvorumCallError, isWrite = false): boolean {
     const source = this.#source;
     const held = this.#held;
     if (held === undefined) throw error;
@@ -70,7 +71,7 @@ export class TokenUse {
     const first = (this.#firstRefusal ??= { at: now, renewals: source.renewals });
     const isFinal = held.renewal > first.renewals && now - first.at >= this.#patienceMs;
     if (isFinal) throw error;
-    return error.outcome === 'not-applied';
+    return !isWrite || error.outcome === 'not-applied';
   }
 
   /** During the pause after a denial that stood, a stream waits for the next renewal, but a call fails at once. */

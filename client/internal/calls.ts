@@ -9,23 +9,23 @@ import type { Random } from '../../base/random.ts';
 import { builtIn } from '../../base/real-time.ts';
 import { isError } from '../../base/realms.ts';
 import { nextTurn, within } from '../../base/waits.ts';
-import { BadResource, OutcomeUnknownError } from '../errors.ts';
+import { BadResource } from '../errors.ts';
 import { CallOrder } from '../order/call-order.ts';
+import { Commit, explainCommitFailure } from '../order/commit.ts';
 import { heldTicket, isPlaced, type Placed } from '../order/held-keys.ts';
 import type { Holder } from '../order/key-lines.ts';
-import type { Barrier, Ticket } from '../order/ticket.ts';
+import type { Ticket } from '../order/ticket.ts';
 import { Callbacks } from '../transaction/callbacks.ts';
 import type { CallerContext } from '../transaction/caller-context.ts';
 import type { Rivals } from '../transaction/rivals.ts';
 import type { Scope } from './arguments.ts';
 import { Deadline } from './deadline.ts';
 import { Reads } from './reads.ts';
-import type { Send, Sender } from './sender.ts';
+import type { Sender } from './sender.ts';
 import { badArgument } from './keys.ts';
 import type { KvCallOptions, KvCommitResult } from '../types.ts';
-import { isControlFlow } from '../core/control-flow.ts';
 import type { ValueCodec } from './values.ts';
-import { KvorumCallError } from '../core/errors.ts';
+import type { KvorumCallError } from '../core/errors.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
@@ -128,6 +128,15 @@ export class Calls {
 
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Undefined while the database is open. */
+  get closedError(): Error | undefined {
+    return this.#isClosed ? this.#closedError() : undefined;
+  }
+
+  get departure(): Error | undefined {
+    return this.#departure;
   }
 
   /**
@@ -260,19 +269,29 @@ export class Calls {
   }
 
   /** Runs `work` once the ticket is due (A-12), synchronously if it is. Then ends the ticket. */
-  whenDue<T>(ticket: Ticket, deadline: Deadline, work: () => Promise<T>): Promise<T> {
-    if (ticket.pendingCount === 0) return this.endingTicket(ticket, work);
+  whenDue<T>(
+    ticket: Ticket,
+    deadline: Deadline,
+    work: () => Promise<T>,
+    isProgress?: (result: T) => boolean,
+  ): Promise<T> {
+    if (ticket.pendingCount === 0) return this.endingTicket(ticket, work, isProgress);
     // Once `work` has begun, only its own commits can say what an abort or a close means for their outcome.
     const wait = (): Promise<void> => this.order.run(ticket, deadline, () => Promise.resolve());
-    return this.endingTicket(ticket, () => this.run(wait, deadline.signal).then(work));
+    return this.endingTicket(ticket, () => this.run(wait, deadline.signal).then(work), isProgress);
   }
 
-  /** Ends the ticket when `work` has settled. */
-  endingTicket<T>(ticket: Ticket, work: () => Promise<T>): Promise<T> {
+  /** Ends the ticket when `work` has settled. A result renews the timeouts of later calls, unless `isProgress` says no. */
+  endingTicket<T>(
+    ticket: Ticket,
+    work: () => Promise<T>,
+    isProgress?: (result: T) => boolean,
+  ): Promise<T> {
     try {
       const result = work();
       result.then(
-        () => this.order.onSuccess(ticket),
+        (value) =>
+          isProgress?.(value) === false ? this.order.end(ticket) : this.order.onSuccess(ticket),
         () => this.order.end(ticket),
       );
       return result;
@@ -283,8 +302,8 @@ export class Calls {
   }
 
   /** Returns one ticket for an operation of several requests. Its calls on `keys` must pass the ticket in their options. */
-  placeWrites(keys: readonly Uint8Array[], holder: Holder): Ticket {
-    const ticket = this.order.begin();
+  placeWrites(keys: readonly Uint8Array[], holder: Holder): Ticket<Commit> {
+    const { ticket } = new Commit(this, 'sentUnnamed');
     for (const key of keys) this.order.lines.addWrite(ticket, key, holder);
     return ticket;
   }
@@ -309,60 +328,15 @@ export class Calls {
   commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
     const deadline = this.deadlineOf(options);
     const held = options[heldTicket];
-    if (held) return this.whenShown(write.mutations, this.send(write, deadline, held));
+    if (held) return this.whenShown(write.mutations, held.owner.send(write, deadline));
     this.checkOpen();
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
-    const ticket = this.order.begin();
-    this.order.lines.addCommit(ticket, write, readCount);
-    ticket.mayFollow = true;
-    // The leader holds these commits back for a while, so their successors would overtake them.
-    ticket.mayLead = !write.turn && write.checks.every(({ key }) => key.length > 0);
-    const committed = this.endingTicket(ticket, () => this.send(write, deadline, ticket));
-    if (readCount > 0) committed.catch(() => this.#addBarriers(write, ticket));
+    const commit = new Commit(this, 'waiting');
+    this.order.lines.addCommit(commit.ticket, write, readCount);
+    const committed = this.endingTicket(commit.ticket, () => commit.send(write, deadline));
+    if (readCount > 0) committed.catch(() => commit.coverReads(write));
     return this.whenShown(write.mutations, committed);
-  }
-
-  /** The keys that a transaction has read have no place, but after an unknown outcome their next call needs the barrier too. */
-  #addBarriers(write: AtomicWrite, { barriers }: Ticket): void {
-    if (barriers === undefined) return;
-    const ticket = this.order.begin();
-    this.order.lines.addCommit(ticket, write, 0);
-    ticket.barriers = barriers;
-    this.order.end(ticket);
-  }
-
-  /** Like `commit`, for a write that has its place. */
-  send(write: AtomicWrite, deadline: Deadline, ticket: Ticket): Promise<AtomicOutcome> {
-    const { order } = this;
-    let sent: Barrier | undefined;
-    const send: Send = (name, barrier, request) => {
-      sent = barrier;
-      const outcome = request();
-      order.onSent(ticket, name);
-      return outcome;
-    };
-    const attempt = (): Promise<AtomicOutcome> => {
-      if (this.#isClosed) return Promise.reject(this.#closedError());
-      const after = order.predecessorsOf(ticket);
-      if (!after) return this.sender.commit(write, deadline, send);
-      return this.sender.commit({ after, ...write }, deadline, send).catch((error: unknown) => {
-        if (!order.mustRepeat(error)) throw error;
-        sent = undefined;
-        return order.repeat(ticket, deadline, attempt);
-      });
-    };
-    const explain = (error: unknown): unknown => {
-      const explained =
-        (sent ? undefined : this.#departure) ??
-        explainCommitFailure(error, sent !== undefined, deadline.signal);
-      ticket.hasFailed = true;
-      if (sent && explained instanceof OutcomeUnknownError)
-        ticket.barriers = [...(ticket.barriers ?? []), sent];
-      sent = undefined;
-      return explained;
-    };
-    return this.run(() => order.run(ticket, deadline, attempt), deadline.signal, explain);
   }
 
   async renewToken(options: CallOptions): Promise<void> {
@@ -439,19 +413,6 @@ export class Calls {
     if (typeof timeoutMs === 'number' && timeoutMs >= 0) return Math.min(timeoutMs, timeoutMsMax);
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
   }
-}
-
-/** Maps the failure of a commit to the error that the program sees. */
-function explainCommitFailure(error: unknown, isSent: boolean, signal?: AbortSignal): unknown {
-  if (error instanceof KvorumCallError) {
-    if (error.code === 'MUTATION_REJECTED') return new TypeError(error.message, { cause: error });
-    if (error.outcome === 'not-applied') return error;
-  } else if (!isSent || (isControlFlow(error) && !signal?.aborted)) return error;
-  const reason = error instanceof KvorumCallError ? ` (${error.message})` : '';
-  return new OutcomeUnknownError(
-    `The outcome of the write is unknown; read its keys before you retry${reason}`,
-    { cause: error },
-  );
 }
 
 /** Wraps an abort reason that is not an `Error`. */

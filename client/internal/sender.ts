@@ -1,16 +1,8 @@
-import type { Predecessor } from '../../api/model/index.ts';
 import type { AtomicOutcome, AtomicWrite, ClientEntry } from '../core/codec/kv-codec.ts';
-import type { Barrier } from '../order/ticket.ts';
+import type { Send } from '../order/commit.ts';
 import type { Deadline } from './deadline.ts';
 import type { GetBatcher } from './get-batcher.ts';
 import type { WriteBatcher } from './write-batcher.ts';
-
-/** Wraps the `request` that hands a commit to the transport. The commit's successors may be sent before this returns. */
-export type Send = (
-  name: Predecessor,
-  barrier: Barrier,
-  request: () => Promise<AtomicOutcome>,
-) => Promise<AtomicOutcome>;
 
 /** How the calls of a `Kv` reach the core client. Without the optional parts, each is a request that starts at once. */
 export type Sender = {

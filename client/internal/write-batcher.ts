@@ -7,10 +7,9 @@ import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
 import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
-import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
+import type { AtomicOutcome } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
-import type { OlderNodes } from '../core/older-nodes.ts';
-import type { CallOrder } from '../order/call-order.ts';
+import { Commit, type CommitCalls } from '../order/commit.ts';
 import type { Ticket } from '../order/ticket.ts';
 import type { Deadline } from './deadline.ts';
 import { countPlain, expires, lacksRepeatedKeys } from './older-batches.ts';
@@ -30,7 +29,7 @@ type Results = readonly (string | Error)[];
 type BatchedWrite = { readonly versionstamps: Promise<Results>; readonly position: number };
 
 type Batch = {
-  readonly ticket: Ticket;
+  readonly commit: Commit;
   readonly deadline: Deadline;
   readonly kind: Mutation['kind'];
   readonly mutations: Mutation[];
@@ -41,25 +40,27 @@ type Batch = {
 };
 
 /** See the class `Calls`. */
-type CommitCalls = {
-  readonly order: CallOrder;
-  readonly olderNodes: OlderNodes;
+type BatchCalls = CommitCalls & {
   deadlineOf(options: object): Deadline;
-  whenDue<T>(ticket: Ticket, deadline: Deadline, work: () => Promise<T>): Promise<T>;
-  send(write: AtomicWrite, deadline: Deadline, ticket: Ticket): Promise<AtomicOutcome>;
+  whenDue<T>(
+    ticket: Ticket,
+    deadline: Deadline,
+    work: () => Promise<T>,
+    isProgress: (result: T) => boolean,
+  ): Promise<T>;
 };
 
 export class WriteBatcher {
-  readonly #calls: CommitCalls;
+  readonly #calls: BatchCalls;
   readonly #defer: ((task: () => void) => void) | undefined;
   readonly #unsent = new Map<Ticket, Batch>();
   /** The batch of this tick, which waits for no other call. */
   #open: Batch | undefined;
   /** The batches that gather writes until their predecessors are over, or another commit is made. */
-  readonly #gathering = new Set<Ticket>();
+  readonly #gathering = new Set<Commit>();
 
   /** `defer` runs a task when the calls of this tick have been made. Without it, only writes that wait are batched. */
-  constructor(calls: CommitCalls, defer?: (task: () => void) => void) {
+  constructor(calls: BatchCalls, defer?: (task: () => void) => void) {
     this.#calls = calls;
     this.#defer = defer;
   }
@@ -80,7 +81,7 @@ export class WriteBatcher {
     const isNew = !batch || isOld || !fits(batch, mutation, bytes);
     if (!batch || isNew)
       batch = last ? this.#begin(mutation, waitingBytesMax) : this.#beginTick(mutation);
-    order.lines.addWrite(batch.ticket, key, 'write');
+    order.lines.addWrite(batch.commit.ticket, key, 'write');
     batch.bytesLeft -= bytes;
     batch.keyBytes += key.length;
     const position = batch.mutations.push(mutation) - 1;
@@ -91,15 +92,16 @@ export class WriteBatcher {
   /** Lets every batch go, so that the next commit can follow at once. */
   flush(): void {
     this.#sendOpen();
-    if (this.#gathering.size > 0) for (const ticket of this.#gathering) this.#release(ticket);
+    if (this.#gathering.size > 0) for (const commit of this.#gathering) this.#release(commit);
   }
 
   #sendOpen(): void {
     const batch = this.#open;
     if (batch === undefined) return;
     this.#open = undefined;
-    batch.ticket.mayFollow = true;
-    batch.settle(this.#calls.whenDue(batch.ticket, batch.deadline, () => this.#send(batch)));
+    const { commit, deadline } = batch;
+    commit.release();
+    batch.settle(this.#calls.whenDue(commit.ticket, deadline, () => this.#send(batch), hasSuccess));
   }
 
   #beginTick(first: Mutation): Batch {
@@ -113,9 +115,9 @@ export class WriteBatcher {
     const versionstamps = new Promise<Results>((resolve) => {
       settle = resolve;
     });
-    const [ticket, deadline] = [this.#calls.order.begin(), this.#calls.deadlineOf({})];
+    const [commit, deadline] = [new Commit(this.#calls, 'gathering'), this.#calls.deadlineOf({})];
     const batch = {
-      ticket,
+      commit,
       deadline,
       kind,
       mutations: [],
@@ -124,43 +126,43 @@ export class WriteBatcher {
       versionstamps,
       settle,
     };
-    this.#unsent.set(ticket, batch);
+    this.#unsent.set(commit.ticket, batch);
     return batch;
   }
 
   #gather(batch: Batch, last: Ticket): void {
-    const { ticket, deadline } = batch;
-    this.#release(last);
-    this.#gathering.add(ticket);
-    const sent = this.#calls.whenDue(ticket, deadline, async () => {
+    const { commit, deadline } = batch;
+    const before = this.#unsent.get(last);
+    if (before) this.#release(before.commit);
+    this.#gathering.add(commit);
+    const send = async (): Promise<Results> => {
       // The callers of the batch before this one may write the key again.
       if (this.#defer) await new Promise<void>(this.#defer);
+      this.#release(commit);
       return await this.#send(batch);
-    });
-    sent.catch(() => this.#forget(ticket));
+    };
+    const sent = this.#calls.whenDue(commit.ticket, deadline, send, hasSuccess);
+    sent.catch(() => this.#forget(commit));
     batch.settle(sent);
   }
 
-  #release(ticket: Ticket): void {
-    if (!this.#gathering.delete(ticket)) return;
-    ticket.mayFollow = true;
-    this.#calls.order.setInFlight(ticket, false);
+  #release(commit: Commit): void {
+    if (this.#gathering.delete(commit)) commit.release();
   }
 
-  #forget(ticket: Ticket): void {
-    this.#unsent.delete(ticket);
-    this.#gathering.delete(ticket);
+  #forget(commit: Commit): void {
+    this.#unsent.delete(commit.ticket);
+    this.#gathering.delete(commit);
   }
 
-  #send({ ticket, mutations, deadline }: Batch): Promise<Results> {
-    this.#forget(ticket);
-    ticket.mayLead = true;
-    return this.#sendParts(ticket, mutations, deadline);
+  #send({ commit, mutations, deadline }: Batch): Promise<Results> {
+    this.#forget(commit);
+    return this.#sendParts(commit, mutations, deadline);
   }
 
   /** Takes several requests if a node postpones the rest of the batch or refuses a write, or the cluster is older. */
   async #sendParts(
-    ticket: Ticket,
+    commit: Commit,
     mutations: readonly Mutation[],
     first: Deadline,
     countMax = commitsMax,
@@ -171,18 +173,16 @@ export class WriteBatcher {
       const rest = mutations.slice(results.length);
       const isOlder = calls.olderNodes.lacks('repeatedKeys');
       const part = rest.slice(0, Math.min(countMax, isOlder ? countPlain(rest) : Infinity));
-      // A successor that named one part would overtake the others.
-      if (deadline !== first || part.length < rest.length) calls.order.withdraw(ticket);
+      if (deadline !== first || part.length < rest.length) commit.split();
       const write = { checks: [], mutations: part, areSeparate: part.length > 1, isPartial: true };
       try {
-        if (ticket.barriers) throw notApplied('DEADLINE_EXCEEDED', afterUnknown);
-        results = results.concat(resultsOf(part.length, await calls.send(write, deadline, ticket)));
+        results = results.concat(resultsOf(part.length, await commit.send(write, deadline)));
       } catch (error) {
         const failure = isError(error) ? error : new Error(String(error));
         const code = error instanceof KvorumCallError ? error.code : '';
         if (lacksRepeatedKeys(code, part)) calls.olderNodes.onRefused('repeatedKeys');
         else if (part.length > 1 && mutationRefusals.includes(code))
-          results = results.concat(await this.#sendApart(ticket, part, code, failure));
+          results = results.concat(await this.#sendApart(commit, part, code, failure));
         else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
       }
     }
@@ -191,7 +191,7 @@ export class WriteBatcher {
 
   /** Finds the refused writes. Each key gets a request of its own, and the values of one key go one by one. */
   async #sendApart(
-    ticket: Ticket,
+    commit: Commit,
     part: readonly Mutation[],
     code: string,
     failure: Error,
@@ -200,13 +200,13 @@ export class WriteBatcher {
     const names = part.map(({ key }) => hexOf(key));
     const keys = [...new Set(names)];
     if (keys.length === 1 && code === 'PERMISSION_DENIED') return part.map(() => failure);
-    calls.order.withdraw(ticket);
-    await calls.order.run(ticket, calls.deadlineOf({}), () => Promise.resolve());
+    commit.split();
+    await calls.order.run(commit.ticket, calls.deadlineOf({}), () => Promise.resolve());
     const sending = keys.map(async (key) => {
       const own = part.filter((_, at) => names[at] === key);
       return [
         ...(await this.#sendParts(
-          ticket,
+          commit,
           own,
           calls.deadlineOf({}),
           keys.length > 1 ? commitsMax : 1,
@@ -218,7 +218,9 @@ export class WriteBatcher {
   }
 }
 
-const afterUnknown = 'an earlier write of its batch has an unknown outcome; this one was not sent';
+function hasSuccess(results: Results): boolean {
+  return results.some((result) => typeof result === 'string');
+}
 
 /** Leaves out the commits that the node postponed, because the batch changes too many index entries. */
 function resultsOf(count: number, outcome: AtomicOutcome): Results {

@@ -9,8 +9,9 @@ import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import type { CallOptions } from '../core/router.ts';
 import type { ClientSession } from '../core/session.ts';
 import type { CoreClient } from '../core/client.ts';
+import { failWrite, proofOf, type Barrier } from '../order/barrier.ts';
+import type { Send } from '../order/commit.ts';
 import type { Deadline } from './deadline.ts';
-import type { Send } from './sender.ts';
 import { tooMany, WaitingCalls } from './waiting-calls.ts';
 
 /** Longer than an election, so that a session outlives the failures that lose responses. */
@@ -88,11 +89,8 @@ export class Writer {
     const { session } = pooled;
     if (session.outstanding >= busyFrom && this.#mayOpen) void this.#open();
     const [name, sentAt] = [session.next, this.#clock.wall()];
-    const outcome = send(
-      name,
-      () => session.sendBarrier(name.seq, {}),
-      () => session.atomic(write, deadline.limits),
-    );
+    const barrier: Barrier = (options) => proofOf(session.sendBarrier(name.seq, options));
+    const outcome = send(name, barrier, () => session.atomic(write, deadline.limits));
     const onSuccess = (result: AtomicOutcome): AtomicOutcome => {
       pooled.usedAt = sentAt;
       this.#waiting.onProgress();
@@ -103,7 +101,8 @@ export class Writer {
       const isExpired = error instanceof KvorumCallError && error.code === 'SESSION_EXPIRED';
       if (isExpired) this.#sessions.delete(pooled);
       this.#dispatch();
-      if (!isExpired || error.outcome === 'unknown') throw error;
+      if (!isExpired || error.outcome === 'unknown')
+        return failWrite(error, write, barrier, deadline);
       return this.commit(write, deadline, send);
     });
   }

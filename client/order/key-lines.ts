@@ -2,6 +2,7 @@
  * Gives each call its place behind the earlier calls on the same keys (A-12). Keys are known by their fingerprints, so a
  * collision only makes a call wait needlessly.
  */
+import { hasTarget } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { microtask } from '../../base/real-time.ts';
@@ -43,11 +44,12 @@ type Line = {
    */
   last: Ticket;
   lastWrite: Ticket | undefined;
-  /** What the last call follows, and the calls that run beside it. */
+  /** What the last call follows. So do the calls that run concurrently with the last call. */
   after: Ticket | undefined;
   /** False for the first of several commits with equal checks. Only one can succeed, and a later one must not win that race. */
-  isOpen: boolean;
+  allowsConcurrent: boolean;
   isStreaming: boolean;
+  /** In how many ticks a write has queued behind a read that was itself waiting, and the last of these ticks. */
   backlogs: number;
   backlogTick: number;
 };
@@ -87,7 +89,7 @@ export class KeyLines {
 
   addCommit(ticket: Ticket, write: AtomicWrite, readCount: number): void {
     // Range deletions need no order among themselves.
-    const ranges = write.mutations.filter(({ kind }) => kind === 'deleteRange');
+    const ranges = write.mutations.filter((mutation) => hasTarget(mutation, 'range'));
     for (const range of ranges)
       for (const index of Object.values(this.#spans)) follow(ticket, index, spanOfChange(range));
     for (const [target, use] of usesOf(write, readCount)) this.#add(ticket, target, use, 'write');
@@ -117,26 +119,30 @@ export class KeyLines {
     const line = this.#lines.get(fingerprint);
     if (by === 'get' && line && (line.isStreaming || this.#staysBusy(line, fingerprint)))
       return ticket.follow(line.lastWrite);
-    const isSeen = isWrite(use) && by !== 'stream';
-    this.#spans[isSeen ? (by === 'upload' ? by : 'write') : 'read'].add(target, ticket);
+    const isVisibleToReads = isWrite(use) && by !== 'stream';
+    this.#spans[isVisibleToReads ? (by === 'upload' ? by : 'write') : 'read'].add(target, ticket);
     if (line?.call === ticket) return;
-    const isAlike = line && (line.use === use ? use === reading : needNoOrder(line.use, use));
-    // A commit that has a predecessor anyway joins the chain, so that the next commit needs to name only one.
-    const isChained = isSeen && line?.after && line.after.state !== 'over' && this.#keepsOrder();
-    const isBeside = isAlike && line.isOpen && !isChained;
-    const after = isBeside ? line.after : line?.last;
-    ticket.follow(after, target.kind === 'setVersionstampedKey');
-    const last = line ? Ticket.join([line.last, ticket], isBeside ? undefined : ticket) : ticket;
-    if (last.fingerprints?.push(fingerprint) === undefined) last.fingerprints = [fingerprint];
-    const isBacklog = isSeen && line && !isWrite(line.use) && line.call.pendingCount > 0;
+    const isUnordered = line && (line.use === use ? use === reading : needNoOrder(line.use, use));
+    // A commit that has a predecessor anyway joins the chain, so that the next commit needs to name only one. A commit with
+    // checks joins it too: if the first of several such commits fails for another reason, the third could beat the second.
+    const wantsChain = use.checks !== undefined || line?.after?.isOver === false;
+    const isChained = isVisibleToReads && wantsChain && this.#keepsOrder();
+    const isConcurrent = isUnordered && line.allowsConcurrent && !isChained;
+    const after = isConcurrent ? line.after : line?.last;
+    ticket.follow(after, hasTarget(target, 'newKey'));
+    const last = line
+      ? Ticket.join([line.last, ticket], isConcurrent ? undefined : ticket)
+      : ticket;
+    last.endLine(fingerprint);
+    const isBacklog = isVisibleToReads && line && !isWrite(line.use) && line.call.pendingCount > 0;
     this.#lines.set(fingerprint, {
       call: ticket,
       use,
       deletionCount: this.#deletionCount,
       last,
-      lastWrite: isSeen ? last : line?.lastWrite,
+      lastWrite: isVisibleToReads ? last : line?.lastWrite,
       after,
-      isOpen: isAlike === true || use.checks === undefined,
+      allowsConcurrent: isUnordered === true || use.checks === undefined,
       isStreaming: by === 'stream' || line?.isStreaming === true,
       // Calls without an `await` between them count once, however many they are.
       backlogs: (line?.backlogs ?? 0) + (isBacklog && line.backlogTick !== this.#tick ? 1 : 0),

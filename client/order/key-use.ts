@@ -1,5 +1,5 @@
 /** What a call does with each of its keys, and which calls need no order among themselves. */
-import type { Mutation } from '../../api/model/index.ts';
+import { hasTarget, mutationTraits, type KindWith, type Mutation } from '../../api/model/index.ts';
 import { compareBytes, concatBytes, fingerprintOf } from '../../base/byte-arrays.ts';
 import { isBytes } from '../../base/realms.ts';
 import type { AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
@@ -13,6 +13,8 @@ export type KeyUse = {
 
 /** A key, or with `setVersionstampedKey` the keys that a commit may append to it. */
 export type Target = { readonly kind: 'set' | 'setVersionstampedKey'; readonly key: Uint8Array };
+
+const targetKinds = { key: 'set', newKey: 'setVersionstampedKey' } as const;
 
 export const reading: KeyUse = { mutations: [] };
 export const exclusive: KeyUse = {};
@@ -35,10 +37,10 @@ export function usesOf(
 ): Iterable<readonly [Target, KeyUse]> {
   const [[only], [check]] = [mutations, checks];
   // Most commits have one key.
-  if (only && mutations.length === 1 && enqueues.length === 0 && only.kind !== 'deleteRange') {
+  if (only && mutations.length === 1 && enqueues.length === 0 && !hasTarget(only, 'range')) {
     if (check === undefined) return [[targetOf(only), { mutations }]];
     const isRead = readCount >= checks.length && compareBytes(check.key, only.key) === 0;
-    if (isRead && only.kind !== 'setVersionstampedKey') return [];
+    if (isRead && hasTarget(only, 'key')) return [];
   }
   const uses = new Map<number, [Target, { mutations: Mutation[]; checks?: typeof checks }]>();
   const exclusives: [Target, KeyUse][] = [];
@@ -54,7 +56,7 @@ export function usesOf(
     return known[1];
   };
   for (const mutation of mutations)
-    if (mutation.kind !== 'deleteRange') useOf(targetOf(mutation)).mutations.push(mutation);
+    if (!hasTarget(mutation, 'range')) useOf(targetOf(mutation)).mutations.push(mutation);
   for (const [position, { key }] of checks.entries()) {
     if (key.length === 0) continue;
     if (position < readCount) {
@@ -74,8 +76,11 @@ export function usesOf(
   return exclusives.length === 0 ? uses.values() : [...exclusives, ...uses.values()];
 }
 
-function targetOf({ kind, key }: Mutation): Target {
-  return { kind: kind === 'setVersionstampedKey' ? kind : 'set', key };
+function targetOf({
+  kind,
+  key,
+}: Mutation & { kind: KindWith<{ target: 'key' | 'newKey' }> }): Target {
+  return { kind: targetKinds[mutationTraits[kind].target], key };
 }
 
 export function isWrite({ mutations }: KeyUse): boolean {
@@ -83,8 +88,8 @@ export function isWrite({ mutations }: KeyUse): boolean {
 }
 
 /**
- * Returns true if the key ends the same in either order: for reads, sums, and equal mutations. Of commits with equal
- * checks at most one changes the key, so those that come after the first need no order either.
+ * Returns true if the key ends the same in either order, and each commit has the same outcome: for reads, sums, and equal
+ * overwrites. Of commits with equal checks at most one changes the key, so those after the first need no order either.
  */
 export function needNoOrder(a: KeyUse, b: KeyUse): boolean {
   if (a.checks ?? b.checks) return isEqual(a.checks, b.checks);
@@ -93,15 +98,23 @@ export function needNoOrder(a: KeyUse, b: KeyUse): boolean {
   if (first === undefined || b.mutations.length === 0)
     return a.mutations.length === b.mutations.length;
   const isSum = (each: Mutation): boolean => commutes(first, each);
-  return (
-    (a.mutations.every(isSum) && b.mutations.every(isSum)) || isEqual(a.mutations, b.mutations)
-  );
+  if (a.mutations.every(isSum) && b.mutations.every(isSum)) return true;
+  return a.mutations.every(overwrites) && isEqual(a.mutations, b.mutations);
+}
+
+/** Equal mutations that read the old value can have different outcomes: the first takes the last seat, and the second fails. */
+function overwrites({ kind }: Mutation): boolean {
+  const { target, readsOld } = mutationTraits[kind];
+  return target === 'key' && !readsOld;
 }
 
 function commutes(a: Mutation, b: Mutation): boolean {
   // Only the first increment of a key sets its expiry.
-  if (a.kind === 'increment') return b.kind === a.kind && isEqual(a.expiry, b.expiry);
-  return a.kind === b.kind && ['sum', 'min', 'max'].includes(a.kind);
+  return a.kind === b.kind && mutationTraits[a.kind].commutes && isEqual(expiryOf(a), expiryOf(b));
+}
+
+function expiryOf(mutation: Mutation): unknown {
+  return 'expiry' in mutation ? mutation.expiry : undefined;
 }
 
 /** Compares plain data. */

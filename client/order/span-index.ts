@@ -55,7 +55,7 @@ export class SpanIndex {
   }
 
   #prune(): void {
-    this.#noted = this.#noted.filter(({ ticket }) => ticket.state !== 'over');
+    this.#noted = this.#noted.filter(({ ticket }) => !ticket.isOver);
     this.#notedMax = endedMax + 2 * this.#noted.length;
     this.#trees = this.#trees.filter((tree) => !isOver(tree));
   }
@@ -92,7 +92,7 @@ function ticketOf(tree: Tree): Ticket {
 }
 
 function isOver(tree: Tree): boolean {
-  return (tree.isOver ||= tree.ticket ? tree.ticket.state === 'over' : tree.halves.every(isOver));
+  return (tree.isOver ||= tree.ticket ? tree.ticket.isOver : tree.halves.every(isOver));
 }
 
 function isBelow(a: Uint8Array, b: Uint8Array): boolean {

@@ -1,112 +1,223 @@
+/** The graph of a client's pending calls. Only this file changes a ticket. */
 import type { Predecessor } from '../../api/model/index.ts';
+import { invariant } from '../../base/invariant.ts';
 import type { Deadline } from '../internal/deadline.ts';
+import type { Barrier } from './barrier.ts';
 
-/**
- * Sends an empty commit under the name of a write of unknown outcome. That write could otherwise arrive late, and overwrite
- * a later write. Rejects if the barrier gets no response, or if the write came first.
- */
-export type Barrier = () => Promise<unknown>;
+/** What the order needs of the commit that owns a ticket. */
+export type Owner = {
+  /** True if the commit may be sent while its predecessors are in flight. */
+  readonly mayFollow: boolean;
+  /** One for each request of unknown outcome. */
+  readonly barriers: readonly Barrier[] | undefined;
+  onOver(): void;
+};
+
+/** `sent`: a later commit can name the commit of this ticket, or the commits of this join. `over` is final. */
+type State = 'unsent' | 'sent' | 'over';
+
+const none: readonly Ticket[] = [];
+let ticketCount = 0;
 
 /**
  * One call among the earlier calls that it follows; or a join, which stands for several tickets. A ticket follows only older
  * tickets, so there is no cycle. No walk is recursive, because a line may be very long.
  */
-export class Ticket {
-  /** `sent`: a later commit can name the commit of this ticket, or the commits of this join. */
-  state: 'unsent' | 'sent' | 'over' = 'unsent';
+export class Ticket<Own extends Owner | undefined = Owner | undefined> {
+  /** Undefined for a read or a join. */
+  readonly owner: Own;
+  /** Grows with each call. A join has the number of its newest part. */
+  #number = (ticketCount += 1);
+  #state: State = 'unsent';
   /** How many of the earlier tickets are not over, and how many of these are not sent. */
-  pendingCount = 0;
-  unsentCount = 0;
-  earlier: Ticket[] | undefined;
-  later: Ticket[] | undefined;
-  /** The lines that end with this ticket, unless a later ticket has joined them. */
-  fingerprints: number[] | undefined;
-
-  isJoin = false;
+  #pendingCount = 0;
+  #unsentCount = 0;
+  #earlier: Ticket[] | undefined;
+  #later: Ticket[] | undefined;
+  #fingerprints: number[] | undefined;
+  #isJoin = false;
   /** Of a join: a part that follows the other parts, and so has named them if it is sent. */
-  lead: Ticket | undefined;
-
-  hasEnded = false;
-  /** A request of the call has failed, so its end is no progress. */
-  hasFailed = false;
-  /** The commit may be sent while its predecessors are in flight. */
-  mayFollow = false;
-  /** Later commits may be sent while this commit is in flight. */
-  mayLead = false;
-  /** The call follows only appends, which an older cluster gets without an order. */
-  isLoose = true;
-  isInFlight = false;
-  name: Predecessor | undefined;
+  #lead: Ticket | undefined;
+  #followsOnlyAppends = true;
+  /** Stays after the state `sent`, because the retries of later commits still name this commit. */
+  #name: Predecessor | undefined;
   /** The commits that this commit names, and the length of the longest chain of such names. */
-  named: readonly Ticket[] | undefined;
-  depth = 0;
-  /** Set once the call has had to follow another. */
-  deadline: Deadline | undefined;
-  progressAt: number | undefined;
-  /** For the writes of the call whose outcome is unknown. */
-  barriers: readonly Barrier[] | undefined;
+  #named: readonly Ticket[] | undefined;
+  #depth = 0;
+  #deadline: Deadline | undefined;
+  #renewedAt: number | undefined;
+
+  constructor(owner: Own) {
+    this.owner = owner;
+  }
 
   static join(parts: readonly Ticket[], lead?: Ticket): Ticket {
-    const join = new Ticket();
-    join.isJoin = true;
-    join.lead = lead;
-    for (const part of parts) join.follow(part);
-    join.state = join.#dueState();
+    const join = new Ticket(undefined);
+    join.#isJoin = true;
+    join.#lead = lead;
+    join.#number = 0;
+    for (const part of parts) {
+      join.#number = Math.max(join.#number, part.#number);
+      join.follow(part);
+    }
+    join.#state = join.#dueState();
     return join;
   }
 
-  follow(earlier: Ticket | undefined, isLoose = false): void {
-    if (!earlier || earlier === this || earlier.state === 'over') return;
-    this.isLoose &&= isLoose;
-    if (earlier.later?.at(-1) === this) return;
-    (earlier.later ??= []).push(this);
-    (this.earlier ??= []).push(earlier);
-    this.pendingCount += 1;
-    if (earlier.state === 'unsent') this.unsentCount += 1;
+  get isOver(): boolean {
+    return this.#state === 'over';
   }
 
-  /** Call this after changing `hasEnded` or `isInFlight`. Returns this ticket, and the later tickets that the change concerns. */
-  update(): readonly Ticket[] {
-    const tickets: Ticket[] = [this];
-    for (const ticket of tickets) {
-      // If a predecessor must be sent again, the cluster will refuse this commit too. No other commit should name it.
-      if (ticket.unsentCount > 0) ticket.isInFlight = false;
-      const [before, state] = [ticket.state, ticket.#dueState()];
-      if (state === before) continue;
-      ticket.state = state;
-      for (const later of ticket.later ?? []) {
-        if (state === 'over') later.pendingCount -= 1;
-        later.unsentCount += Number(state === 'unsent') - Number(before === 'unsent');
-        tickets.push(later);
-      }
-      if (state === 'over') ticket.earlier = ticket.later = ticket.named = ticket.lead = undefined;
-    }
-    return tickets;
+  get isJoin(): boolean {
+    return this.#isJoin;
   }
 
-  /** Returns the commits in flight that this ticket follows, or undefined if it takes more than `stepsMax` to find them. */
-  findSent(stepsMax: number): Ticket[] | undefined {
+  /** How many of the tickets that this ticket follows are not over. */
+  get pendingCount(): number {
+    return this.#pendingCount;
+  }
+
+  get earlier(): readonly Ticket[] {
+    return this.#earlier ?? none;
+  }
+
+  get isFollowed(): boolean {
+    return this.#later !== undefined;
+  }
+
+  /** An older cluster gets appends without an order, so such a call need not wait there. */
+  get followsOnlyAppends(): boolean {
+    return this.#followsOnlyAppends;
+  }
+
+  /** The lines that end with this ticket, unless a later ticket has joined them. */
+  get fingerprints(): readonly number[] | undefined {
+    return this.#fingerprints;
+  }
+
+  /** Set once the call has had to follow another. */
+  get deadline(): Deadline | undefined {
+    return this.#deadline;
+  }
+
+  /**
+   * Returns the names for each attempt of a commit that has started. They leave out predecessors that are over: the cluster
+   * may have dropped their results by the time of a retry, and would then refuse the commit as out of order.
+   */
+  get predecessors(): (() => readonly Predecessor[]) | undefined {
+    const named = this.#named;
+    return named && (() => named.flatMap((each) => each.#pendingName() ?? []));
+  }
+
+  follow(earlier: Ticket | undefined, isAppend = false): void {
+    if (!earlier || earlier === this || earlier.#state === 'over') return;
+    const isOlder = earlier.#number < this.#number;
+    invariant(isOlder || this.#isJoin, 'a ticket follows only older tickets');
+    this.#followsOnlyAppends &&= isAppend;
+    if (earlier.#later?.at(-1) === this) return;
+    (earlier.#later ??= []).push(this);
+    (this.#earlier ??= []).push(earlier);
+    this.#pendingCount += 1;
+    if (earlier.#state === 'unsent') this.#unsentCount += 1;
+  }
+
+  endLine(fingerprint: number): void {
+    if (this.#fingerprints) this.#fingerprints.push(fingerprint);
+    else this.#fingerprints = [fingerprint];
+  }
+
+  waitUntil(deadline: Deadline): void {
+    this.#deadline = deadline;
+  }
+
+  /** Gives the call its default timeout anew. Returns false if the last renewal was less than `pauseMs` ago. */
+  renew(now: number, pauseMs: number): boolean {
+    if (now < (this.#renewedAt ?? -Infinity) + pauseMs) return false;
+    this.#renewedAt = now;
+    this.#deadline?.onProgress(now);
+    return true;
+  }
+
+  /** Like `onUnsent` and `end`, returns the later tickets that the change concerns. */
+  onSent(name: Predecessor): readonly Ticket[] {
+    this.#name = name;
+    return this.#change(this.#unsentCount === 0 ? 'sent' : 'unsent');
+  }
+
+  onUnsent(): readonly Ticket[] {
+    return this.#change('unsent');
+  }
+
+  end(): readonly Ticket[] {
+    return this.#change('over');
+  }
+
+  nameNothing(): void {
+    this.#named = undefined;
+    this.#depth = 0;
+  }
+
+  /** Names the commits in flight that this ticket follows. Returns false if one is unsent, or if a limit is exceeded. */
+  nameSent(stepsMax: number, depthMax: number): boolean {
+    if (this.#unsentCount > 0) return false;
     const found = new Set<Ticket>();
     const visit = (ticket: Ticket): void => {
-      if (ticket.state === 'sent') found.add(ticket.lead?.state === 'sent' ? ticket.lead : ticket);
+      const lead = ticket.#lead;
+      if (ticket.#state === 'sent') found.add(lead && lead.#state === 'sent' ? lead : ticket);
     };
-    this.earlier?.forEach(visit);
+    this.#earlier?.forEach(visit);
     for (const ticket of found) {
-      if (found.size > stepsMax) return undefined;
-      if (ticket.isJoin) ticket.earlier?.forEach(visit);
+      if (found.size > stepsMax) return false;
+      if (ticket.#isJoin) ticket.#earlier?.forEach(visit);
     }
-    return [...found].filter(({ isJoin }) => !isJoin);
+    this.#named = [...found].filter((ticket) => !ticket.#isJoin);
+    for (const ticket of this.#named) this.#depth = Math.max(this.#depth, ticket.#depth + 1);
+    return this.#depth <= depthMax;
   }
 
   /** Visits the later tickets. The walk goes on past a ticket only if `visit` returns true. */
   walk(visit: (ticket: Ticket) => boolean): void {
-    const tickets = new Set(this.later);
+    const tickets = new Set(this.#later);
     for (const ticket of tickets)
-      if (visit(ticket)) ticket.later?.forEach((later) => tickets.add(later));
+      if (visit(ticket)) ticket.#later?.forEach((later) => tickets.add(later));
   }
 
-  #dueState(): Ticket['state'] {
-    if (this.isJoin ? this.pendingCount === 0 : this.hasEnded) return 'over';
-    return (this.isJoin ? this.unsentCount === 0 : this.isInFlight) ? 'sent' : 'unsent';
+  /**
+   * A commit that has failed may be over before its own predecessors. Its successor names only this commit, and would
+   * overtake those predecessors if the name were left out.
+   */
+  #pendingName(): Predecessor | undefined {
+    return this.#state !== 'over' || this.#pendingCount > 0 ? this.#name : undefined;
+  }
+
+  #change(state: State): readonly Ticket[] {
+    const concerned: Ticket[] = [];
+    this.#enter(state, concerned);
+    for (const ticket of concerned) ticket.#enter(ticket.#dueState(), concerned);
+    return concerned;
+  }
+
+  #enter(state: State, concerned: Ticket[]): void {
+    const before = this.#state;
+    if (state === before || before === 'over') return;
+    this.#state = state;
+    for (const later of this.#later ?? none) {
+      if (state === 'over') later.#pendingCount -= 1;
+      later.#unsentCount += Number(state === 'unsent') - Number(before === 'unsent');
+      invariant(
+        later.#unsentCount >= 0 && later.#unsentCount <= later.#pendingCount,
+        'every unsent ticket is pending',
+      );
+      concerned.push(later);
+    }
+    if (state === 'over') this.#earlier = this.#later = this.#named = this.#lead = undefined;
+  }
+
+  /** Returns the state that follows from the earlier tickets. */
+  #dueState(): State {
+    // If a predecessor must be sent again, the cluster will refuse this commit too. No other commit should name it.
+    if (this.#unsentCount > 0) return 'unsent';
+    if (!this.#isJoin) return this.#state;
+    return this.#pendingCount === 0 ? 'over' : 'sent';
   }
 }

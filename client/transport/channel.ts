@@ -5,8 +5,14 @@
 import { kvMethods } from '../../api/methods.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
+import { saysUnknownMethod } from '../../base/pinned-messages.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
-import { cancelledError, deadlineError, toCallError } from '../core/call-failures.ts';
+import {
+  cancelledError,
+  deadlineError,
+  emptyResponseError,
+  toCallError,
+} from '../core/call-failures.ts';
 import { afterSilence, type LinkPace } from '../core/link-pace.ts';
 import type { TokenSource } from '../core/token-source.ts';
 import type { ClusterPin } from './cluster-pin.ts';
@@ -126,6 +132,13 @@ export class Channel implements ClientChannel {
     return response.catch(async (error: unknown) => {
       if (!(error instanceof PipelineUnsupportedError)) throw error;
       state.lacksPipeline = true;
+      const { message } = error;
+      // A proxy may have passed the write on.
+      if (path === kvMethods.Atomic.path && !saysUnknownMethod(message))
+        throw toCallError(
+          { kind: 'unknown', reason: 'lost', message: `the pipeline was refused: ${message}` },
+          this.endpoint,
+        );
       return await this.#unpipelined(path, request, timing);
     });
   }
@@ -206,7 +219,8 @@ export class Channel implements ClientChannel {
       response ??= message;
       if (path === kvMethods.List.path) break;
     }
-    return response ?? new Uint8Array();
+    if (!response) throw emptyResponseError(this.endpoint);
+    return response;
   }
 
   #currentState(): ConnectionState | undefined {

@@ -4,11 +4,9 @@
  */
 import { constants } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
-import { UnauthenticatedError } from '../../api/index.ts';
 import { formatGrpcTimeout } from '../../net/index.ts';
 import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { encodeFailure } from '../../api/wire/index.ts';
 import type { LinkPace, OnBytes } from '../core/link-pace.ts';
 import type { PooledConnection } from './connection-pool.ts';
 import { frameOf, WebFrames } from './web-frames.ts';
@@ -196,16 +194,12 @@ class WebCall implements RequestStream {
   }
 }
 
-/** A plain HTTP response is a refusal before any handler ran, or else a proxy's failure, which may follow a write. */
+/** A plain HTTP response may come from a proxy that has passed a write on, so the end has no error details. */
 function endOfHttpStatus(status: number): CallEnd {
   const message = `HTTP status ${status} without a gRPC status`;
-  if (status === 401) {
-    const refusal = new UnauthenticatedError('Invalid access token.');
-    const { grpcCode, details } = encodeFailure(refusal, undefined);
-    return { kind: 'responded', code: grpcCode, message: refusal.message, details };
-  }
-  // During an upgrade a load balancer may pick a node that does not serve these calls yet.
-  if (status === 404) return { kind: 'unsent', message };
+  if (status === 401)
+    return { kind: 'responded', code: grpcCodes.UNAUTHENTICATED, message: 'Invalid access token.' };
+  if (status === 404) return { kind: 'responded', code: grpcCodes.NOT_FOUND, message };
   if ([400, 403, 405, 413].includes(status)) {
     return { kind: 'responded', code: grpcCodes.INVALID_ARGUMENT, message };
   }

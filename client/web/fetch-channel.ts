@@ -7,7 +7,13 @@ import type { queueMethods } from '../../api/queue-methods.ts';
 import { abortable } from '../../base/abortable-fetch.ts';
 import type { Clock } from '../../base/clock.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { cancelledError, deadlineError, statusError } from '../core/call-failures.ts';
+import {
+  cancelledError,
+  deadlineError,
+  emptyResponseError,
+  httpError,
+  statusError,
+} from '../core/call-failures.ts';
 import { isControlFlow } from '../core/control-flow.ts';
 import { KvorumCallError, notApplied } from '../core/errors.ts';
 import { afterSilence, LinkPace, queuedMsMax } from '../core/link-pace.ts';
@@ -34,8 +40,6 @@ export type FetchOptions = {
 const contentType = 'application/grpc-web';
 /** `grpc-timeout` has at most eight digits. */
 const timeoutMsMax = 1e7;
-/** With these a server refuses a request unprocessed. Any other status may follow a write. */
-const refusals = [400, 403, 404, 405, 413, 415, 431];
 /** What a browser opens to one host over HTTP/1.1. */
 const browserConnectionsMax = 6;
 /** The time to a response is a round trip only if the request is small, and the node does not hold it. */
@@ -72,6 +76,8 @@ export function fetchChannel(
   const isInBrowser = isBrowser();
   const multiplexer = isInBrowser ? multiplexerOf(endpoint, clock, options) : undefined;
   let hasEverResponded = false;
+  /** A node has responded, and not only a proxy. */
+  let hasBeenServed = false;
   const pace = multiplexer?.pace ?? new LinkPace(clock);
   let lastRoundTripMs = Infinity;
   /** A single slow response may be the node's fault. */
@@ -86,18 +92,6 @@ export function fetchChannel(
       : isInBrowser && /^http:/i.test(endpoint)
         ? '; without HTTPS a browser opens only six connections to a host, and each tab with open streams holds one'
         : '';
-  const failure = (what: string, httpStatus?: number, cause?: unknown): KvorumCallError => {
-    const isRefusal = refusals.includes(httpStatus ?? 0);
-    return new KvorumCallError(`${endpoint} ${what}`, {
-      code: 'GRPC',
-      retryable: hasOthers || !isRefusal,
-      outcome: isRefusal ? 'not-applied' : 'unknown',
-      grpcCode: grpcCodes.UNAVAILABLE,
-      endpoint,
-      httpStatus,
-      cause,
-    });
-  };
 
   async function* call(
     path: string,
@@ -146,12 +140,12 @@ export function fetchChannel(
       hasEverResponded = true;
       if (deadline === Infinity) streamCount += 1;
       const { status: httpStatus, body } = response;
-      if (httpStatus === 401)
-        throw notApplied('UNAUTHENTICATED', 'Invalid access token.', endpoint);
       if (!body || !response.headers.get('content-type')?.startsWith(contentType)) {
-        const why = httpStatus === 431 ? 'as the token is too long' : 'not as a Kvorum database';
-        throw failure(`responded with HTTP status ${httpStatus}, ${why}`, httpStatus);
+        const error = httpError(httpStatus, endpoint, hasOthers);
+        // A node cannot respond in gRPC-Web to headers that are too long for it to read, and a long token never gets further.
+        throw httpStatus === 431 && !hasBeenServed ? error.withOutcome('not-applied') : error;
       }
+      hasBeenServed = true;
       if (isSmall) onRoundTrip(clock.monotonic() - sentAt);
       status = yield* readFrames(body, pace.track());
     } catch (error) {
@@ -161,12 +155,13 @@ export function fetchChannel(
         error,
         hasEverResponded ? '' : endpoint,
       );
-      if (hasResponse || !isUnsent) throw failure(`did not respond: ${reason}`, undefined, error);
-      if (isDenied === true) throw notApplied('PERMISSION_DENIED', reason, endpoint, error);
-      throw new KvorumCallError(`no connection to ${endpoint}: ${reason}`, {
+      const isSent = hasResponse || !isUnsent;
+      if (!isSent && isDenied) throw notApplied('PERMISSION_DENIED', reason, endpoint, error);
+      const what = isSent ? `${endpoint} did not respond` : `no connection to ${endpoint}`;
+      throw new KvorumCallError(`${what}: ${reason}`, {
         code: 'GRPC',
-        retryable: hasOthers || !isFinal,
-        outcome: 'not-applied',
+        retryable: isSent || hasOthers || !isFinal,
+        outcome: isSent ? 'unknown' : 'not-applied',
         grpcCode: grpcCodes.UNAVAILABLE,
         endpoint,
         cause: error,
@@ -185,7 +180,7 @@ export function fetchChannel(
   async function unary(...request: Parameters<typeof call>): Promise<Uint8Array> {
     let response;
     for await (const message of call(...request)) response = message;
-    if (!response) throw failure('sent no response');
+    if (!response) throw emptyResponseError(endpoint);
     return response;
   }
 

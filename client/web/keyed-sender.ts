@@ -1,8 +1,10 @@
+import { isSameUser } from '../core/token-claims.ts';
 import { bytesOfWrite } from '../internal/call-sizes.ts';
 import type { Calls } from '../internal/calls.ts';
 import { Pacer } from '../internal/pacer.ts';
 import type { Sender } from '../internal/sender.ts';
 import { WriteBatcher } from '../internal/write-batcher.ts';
+import { failWrite, proofOf, type Barrier } from '../order/barrier.ts';
 
 function randomKey(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(16));
@@ -13,11 +15,16 @@ export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey):
   const { client } = calls;
   const commit: Sender['commit'] = (write, deadline, send) => {
     const key = newKey();
-    // Once another commit has the key, this one is refused.
-    const barrier = (): Promise<unknown> =>
-      client.atomicOnce({ checks: [], mutations: [] }, key, {});
+    const token = client.tokens?.latest;
+    const barrier: Barrier = async (options) => {
+      const proof = await proofOf(client.atomicOnce({ checks: [], mutations: [] }, key, options));
+      // Another user has other keys, so the write may have a result although this barrier is stored.
+      return isSameUser(token, client.tokens?.latest) ? proof : 'closed';
+    };
     return send({ idempotencyKey: key }, barrier, () =>
-      client.atomicOnce(write, key, deadline.limits),
+      client
+        .atomicOnce(write, key, deadline.limits)
+        .catch((error: unknown) => failWrite(error, write, barrier, deadline)),
     );
   };
   // A batch or a queue would belong to one request of workerd.

@@ -3,9 +3,11 @@
  * The metadata exchange validates its body before its authorization, so its token is never rejected here.
  */
 import { InvalidRequestError } from '../../api/index.ts';
+import { encodeFailure } from '../../api/wire/index.ts';
 import type { AccessControl, Credentials } from '../../service/index.ts';
 import { textResponse } from '../http/http-port.ts';
 import type { HttpAdmission, HttpHandler, HttpHead, BufferedResponse } from '../http/http-port.ts';
+import { failureResponse } from '../http/web-call.ts';
 import type { RequestMeter } from '../request-meter.ts';
 import { toErrorResponse } from './failures.ts';
 import {
@@ -62,7 +64,10 @@ export function makeDroppedBodyHandler(access: AccessControl): HttpHandler {
     } catch (error) {
       const failure = toErrorResponse(error);
       if (failure === undefined) throw error;
-      return failure.response;
+      if (!isWebCall(request)) return failure.response;
+      // To a gRPC-Web client, a plain 401 may come from a proxy that has passed the write on.
+      const { grpcCode, message, details } = encodeFailure(error, undefined);
+      return failureResponse({ code: grpcCode, message, details });
     }
   };
 }

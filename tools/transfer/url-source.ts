@@ -1,5 +1,5 @@
 /** Opens a live server as a source. */
-import { findRoute, KvorumCallError } from '../../client/core/index.ts';
+import { findRoute, isBareRefusal, KvorumCallError } from '../../client/core/index.ts';
 import { readRange } from './connect/pages.ts';
 import { ConnectServer, type ServerOptions } from './connect/server.ts';
 import { openDatabase } from './database.ts';
@@ -22,8 +22,8 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   const find = (): ReturnType<typeof findRoute> =>
     findRoute({ urls: [url], named: [], token, timeoutMs }, clock);
   let route = await find();
-  if (route.kind === 'silent' || (route.kind === 'other' && (route.status ?? 0) >= 429)) {
-    // Only a response tells whether the server is a Kvorum, so this waits for one.
+  if (route.kind === 'silent' || (route.kind === 'other' && (route.status ?? 200) !== 200)) {
+    // A proxy's status does not say whether the server is a Kvorum. Through KV Connect, a copy would lack expiries and queues.
     await connected.identify();
     route = await find();
   }
@@ -38,7 +38,7 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   // A proxy may pass only the paths of KV Connect.
   const isPassed = await database.kv.read([]).then(
     () => true,
-    (error: unknown) => !(error instanceof KvorumCallError && error.code === 'GRPC'),
+    (error: unknown) => !(isBareRefusal(error) && error.code === 'GRPC'),
   );
   if (!isPassed) {
     database.close();

@@ -11,7 +11,7 @@ import type { Clock, Timer } from '../../../base/clock.ts';
 import { grpcCodes } from '../../../base/error-codes.ts';
 import { microtask } from '../../../base/real-time.ts';
 import { MultiplexRequest, MultiplexResponse, Web } from '../../../protos/gen/web.ts';
-import { cancelledError, deadlineError, statusError } from '../call-failures.ts';
+import { cancelledError, deadlineError, statusError, toCallError } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
 import { afterSilence, type LinkPace } from '../link-pace.ts';
 import { isUnserved } from './shared-request.ts';
@@ -20,6 +20,8 @@ import type { CallTiming } from '../transport.ts';
 
 /** A request takes no further commit beyond this size, which is half of what nginx allows by default. */
 const requestBytesMax = 512 * 1024;
+/** After the refusal of a shared request, commits go alone for this long. */
+const unsharedMs = 60_000;
 const { path } = kvMethods.AtomicOnce;
 
 type Commit = {
@@ -48,12 +50,16 @@ export class FollowingCommits {
   #aloneCount = 0;
   /** A shared request has no result yet. */
   #isSending = false;
+  #unsharedUntil = -Infinity;
+  /** The requests of commits that were in a refused shared request. */
+  readonly #refused = new WeakSet<Uint8Array>();
 
   constructor(link: Link) {
     this.#link = link;
   }
 
   send(request: Uint8Array, timing: CallTiming): Promise<Uint8Array> {
+    if (this.#refused.has(request)) return this.#link.unary(path, request, timing);
     if (!this.#isTickEnding) microtask(() => this.#endTick());
     this.#isTickEnding = true;
     return new Promise((resolve, reject) => {
@@ -105,6 +111,7 @@ export class FollowingCommits {
   #flush(): void {
     if (this.#isSending) return;
     const commits: Commit[] = [];
+    const isUnshared = this.#link.clock.monotonic() < this.#unsharedUntil;
     let bytes = 0;
     for (const commit of this.#held) {
       const [first = commit] = commits;
@@ -114,13 +121,14 @@ export class FollowingCommits {
       this.#held.delete(commit);
       if (commit.timing.signal?.aborted === true)
         commit.reject(cancelledError(this.#link.endpoint, false));
+      else if (isUnshared) this.#sendUnshared(commit);
       else commits.push(commit);
     }
     if (commits.length > 0) void this.#sendTogether(commits);
   }
 
   async #sendTogether(commits: readonly Commit[]): Promise<void> {
-    const { endpoint, call } = this.#link;
+    const { clock, endpoint, call } = this.#link;
     const calls = commits.map(({ request }) => ({ path, request }));
     const { timing } = commits.reduce((a, b) => (b.timing.deadline > a.timing.deadline ? b : a));
     const unanswered = new Map(commits.entries());
@@ -131,6 +139,13 @@ export class FollowingCommits {
         this.#isSending = false;
       this.#flush();
       return commit;
+    };
+    const fail = (position: number, error: unknown): void => {
+      // Before `take`, which sends the commits that are held.
+      if (isUnserved(error)) this.#unsharedUntil = clock.monotonic() + unsharedMs;
+      const commit = take(position);
+      if (commit && isUnserved(error)) this.#onUnserved(commit, error);
+      else commit?.reject(error);
     };
     let failure: unknown = deadlineError(endpoint, true);
     let hasStarted = false;
@@ -146,27 +161,27 @@ export class FollowingCommits {
         hasStarted = true;
         if (response) take(position)?.resolve(response);
         else if (status && status.code !== grpcCodes.OK)
-          this.#fail(take(position), statusError({ kind: 'responded', ...status }, endpoint));
+          fail(position, statusError({ kind: 'responded', ...status }, endpoint));
       }
     } catch (error) {
       failure = explainEnd(error, hasStarted);
     }
-    for (const position of unanswered.keys()) this.#fail(take(position), failure);
+    for (const position of unanswered.keys()) fail(position, failure);
   }
 
   /** An older node or a proxy may refuse to carry commits in a shared request. */
-  #fail(commit: Commit | undefined, error: unknown): void {
-    if (!commit || !isUnserved(error)) commit?.reject(error);
-    else if (commit.timing.hasPredecessors !== true) this.#sendAlone(commit);
-    else
-      commit.reject(
-        notApplied(
-          'UPGRADE_REQUIRED',
-          'commits cannot share a request',
-          this.#link.endpoint,
-          error,
-        ),
-      );
+  #onUnserved(commit: Commit, { outcome, message }: KvorumCallError): void {
+    if (outcome === 'not-applied') return this.#sendUnshared(commit);
+    // The proxy may have passed the request on. The retry keeps the idempotency key, or the commit could be applied twice.
+    this.#refused.add(commit.request);
+    commit.reject(toCallError({ kind: 'unknown', reason: 'lost', message }, this.#link.endpoint));
+  }
+
+  /** After this refusal, the client lets a commit wait until its predecessors are over. */
+  #sendUnshared(commit: Commit): void {
+    const { endpoint } = this.#link;
+    if (commit.timing.hasPredecessors !== true) this.#sendAlone(commit);
+    else commit.reject(notApplied('UPGRADE_REQUIRED', 'commits cannot share a request', endpoint));
   }
 }
 

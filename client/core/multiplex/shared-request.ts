@@ -6,7 +6,6 @@ import { idempotentAttemptMs } from '../attempt.ts';
 import { deadlineError, statusError } from '../call-failures.ts';
 import { KvorumCallError } from '../errors.ts';
 import { afterSilence, type LinkPace } from '../link-pace.ts';
-import { isUnknownMethod } from '../older-nodes.ts';
 import type { SharedStream, StreamCall, StreamEnd } from './shared-stream.ts';
 
 /** After this much silence, a request has started even though some stream has had no message. */
@@ -162,9 +161,10 @@ export class SharedRequest {
 }
 
 /** True for a node of an older release, and for a proxy that passes only certain paths or small bodies. */
-export function isUnserved(error: unknown): boolean {
-  const httpStatus = error instanceof KvorumCallError ? error.httpStatus : undefined;
-  return isUnknownMethod(error) || [403, 404, 413].includes(httpStatus ?? 0);
+export function isUnserved(error: unknown): error is KvorumCallError {
+  if (!(error instanceof KvorumCallError)) return false;
+  const { grpcCode, httpStatus = 0 } = error;
+  return grpcCode === grpcCodes.UNIMPLEMENTED || [403, 404, 413].includes(httpStatus);
 }
 
 function isSameCaller({ caller }: StreamCall, { caller: other }: StreamCall): boolean {

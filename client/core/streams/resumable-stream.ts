@@ -10,7 +10,7 @@ import {
   requireConnection,
 } from '../attempt.ts';
 import type { Connection } from '../connection.ts';
-import { isNonGrpcServer } from '../call-failures.ts';
+import { isBareRefusal, isNonGrpcServer } from '../call-failures.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
 import { afterSilence } from '../link-pace.ts';
 import type { TokenSource } from '../token-source.ts';
@@ -63,6 +63,7 @@ export async function* resumableStream<Value>(
   let servedAt = clock.monotonic();
   const backoff = new Backoff({ first: firstBackoffMs, max: backoffMsMax });
   let failoverCount = 0;
+  let hasBeenServed = false;
   /** Attempts in a row that ran out of time before their first message. */
   let silentCount = 0;
   const isAborted = (): boolean => signal?.aborted === true;
@@ -92,6 +93,7 @@ export async function* resumableStream<Value>(
         });
         connection?.onResponse(false);
         servedAt = clock.monotonic();
+        hasBeenServed = true;
         failoverCount = 0;
         silentCount = 0;
         if (value !== undefined) {
@@ -108,7 +110,7 @@ export async function* resumableStream<Value>(
         servedAt = clock.monotonic();
         continue;
       }
-      if (!mayResume(error)) throw error;
+      if (!mayResume(error, hasBeenServed)) throw error;
       failure = error;
       call.onFailure?.(error);
     }
@@ -136,12 +138,13 @@ export async function* resumableStream<Value>(
 
 /**
  * Returns true if another node may succeed. Not after a rejected request or an internal error: the next node would fail
- * in the same way.
+ * in the same way. A proxy's refusal means a wrong URL at first, but a passing fault once the stream `hasBeenServed`.
  */
-export function mayResume(error: KvorumCallError): boolean {
+export function mayResume(error: KvorumCallError, hasBeenServed = false): boolean {
   const { retryable, code, outcome } = error;
   if (retryable || nodeLocalCodes.has(code)) return true;
-  return code === 'GRPC' && outcome === 'unknown' && !isNonGrpcServer(error);
+  if (isNonGrpcServer(error) || isBareRefusal(error)) return hasBeenServed;
+  return code === 'GRPC' && outcome === 'unknown';
 }
 
 /** Failures local to one node, including disk errors and a leader change during a queue settlement. */

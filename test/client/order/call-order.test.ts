@@ -40,7 +40,8 @@ test.each([
   ['a set behind a read', (kv) => [kv.set(a, 1), kv.get(a), kv.set(a, 2)], [[1], ['get'], [1]]],
   ['options that are no object', (kv) => [kv.set(a, 1, true), kv.get(a, 7)], [[1], ['get']]],
   ['sums', (kv) => [add(kv, 1), add(kv, 2), kv.get(a), add(kv, 3)], [[1, 1], ['get'], [1]]],
-  ['bounded sums', (kv) => [add(kv, 5), times(2, () => add(kv, -1, { min: 0 }))], [[1], [1, 1]]],
+  ['bounded sums', (kv) => [add(kv, 5), times(2, () => add(kv, -1, { min: 0 }))], [[1], [1], [1]]],
+  ['equal sets', (kv) => times(2, () => put(kv, a)), [[1, 1]]],
   ['equal checks', (kv) => times(4, (n) => swap(kv, n)), [[1], [1, 1, 1]]],
   [
     'a check of a written key',

@@ -2,7 +2,7 @@
 import { vi } from 'vitest';
 import { versionstampAt } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
-import { KvorumCallError, notApplied } from '../../../client/core/errors.ts';
+import { KvorumCallError } from '../../../client/core/errors.ts';
 import { Calls } from '../../../client/internal/calls.ts';
 import { Deadline } from '../../../client/internal/deadline.ts';
 import { Writer } from '../../../client/internal/writer.ts';
@@ -18,7 +18,7 @@ export function openFake({
   clock = new ManualClock(),
 } = {}) {
   const [commits, gets] = [[], []];
-  const barrier = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const barrier = vi.fn<() => Promise<string>>(() => Promise.resolve('stored'));
   const client = {
     movedAt: -Infinity,
     close: () => undefined,
@@ -48,7 +48,7 @@ export function openFake({
     { timeoutMs: 1000 },
     { ...nativeRuntime, client, clock, sender, isolatesRequests },
   );
-  if (isOlder) calls.order.mustRepeat(notApplied('UPGRADE_REQUIRED', 'older'));
+  if (isOlder) calls.olderNodes.onRefused('predecessors');
   const flush = () => clock.advance(0);
   /** Answers each request until none is left, and returns the lengths of the commits of each round trip. */
   const drain = async () => {

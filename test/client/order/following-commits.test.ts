@@ -26,6 +26,17 @@ test.each([
     [[], [], [0, 1], []],
   ],
   ['appends', (kv) => times(3, (n) => kv.set(['log', kv.commitVersionstamp()], n)), [[], [0], [1]]],
+  ['equal appends', (kv) => times(2, () => kv.set(['log', kv.commitVersionstamp()], 0)), [[], [0]]],
+  [
+    'equal increments with bounds',
+    (kv) => times(3, () => kv.atomic().increment(['seats'], -1, { min: 0 }).commit()),
+    [[], [0], [1]],
+  ],
+  [
+    'equal changes of an expiry',
+    (kv) => times(2, () => kv.atomic().setExpiry(['k'], null).commit()),
+    [[], [0]],
+  ],
   ['ordered messages', (kv) => times(2, (n) => kv.enqueue(n, { orderingKey: 'x' })), [[], [0]]],
   [
     'sums, and a set',
@@ -48,6 +59,23 @@ test.each([
   expect(await drain()).toHaveLength(1);
   expect(namesOf(commits)).toEqual(names);
   expect(calls.order.lines.size).toBe(0);
+});
+
+test('commits with equal checks keep their order after the first has failed', async () => {
+  const { kv, commits, flush } = openFake();
+  const claim = (value) =>
+    caught(
+      kv
+        .atomic()
+        .check({ key: ['seat'], versionstamp: null })
+        .set(['seat'], value)
+        .commit(),
+    );
+  void [claim(0), claim(1)];
+  commits[0].fail(refusal('UNIQUE_VIOLATION'));
+  await flush();
+  void claim(2);
+  expect(commits[2].after).toEqual([1]);
 });
 
 test('the commits that wait for a get leave together, however many', async () => {

@@ -13,8 +13,8 @@ const step = fc.oneof(
   fc.nat(),
 );
 
-const callsOf = (ticket) => (ticket.isJoin ? (ticket.earlier ?? []).flatMap(callsOf) : [ticket]);
-const isPending = ({ state }) => state !== 'over';
+const callsOf = (ticket) => (ticket.isJoin ? ticket.earlier.flatMap(callsOf) : [ticket]);
+const isPending = ({ isOver }) => !isOver;
 
 test('a search finds exactly the pending calls that touch its range', async () => {
   await fc.assert(
@@ -25,7 +25,7 @@ test('a search finds exactly the pending calls that touch its range', async () =
       for (const each of steps) {
         if (typeof each === 'number') {
           const ticket = [...added.keys()][each % added.size];
-          if (ticket) Object.assign(ticket, { hasEnded: true }).update();
+          ticket?.end();
         } else if ('kind' in each) {
           const ticket = Object.assign(new Ticket(), { number: added.size });
           added.set(ticket, each);

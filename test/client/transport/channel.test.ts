@@ -97,20 +97,34 @@ describe('a call', () => {
   });
 
   test.each([
-    ['INVALID_ARGUMENT', { outcome: 'not-applied', retryable: false }],
+    ['INVALID_ARGUMENT', { outcome: 'unknown', retryable: false }],
     ['RESOURCE_EXHAUSTED', { outcome: 'unknown', retryable: false }],
-    ['UNIMPLEMENTED', { outcome: 'not-applied', retryable: false }],
+    ['NOT_FOUND', { outcome: 'unknown', retryable: true }],
+    ['UNIMPLEMENTED', { outcome: 'unknown', retryable: false }],
     ['UNAVAILABLE', { outcome: 'unknown', retryable: true }],
     ['INTERNAL', { outcome: 'unknown', retryable: false }],
     ['UNKNOWN', { outcome: 'unknown', retryable: false }],
   ] as const)(
-    'that fails with %s and no details gets its outcome from the code',
+    'that fails with %s and no details has an unknown outcome',
     async (name, expected) => {
       const channel = await connect(fail(grpcCodes[name]));
       const failure = await failureOf(channel.unary(path, request, within(5000)));
       expect(failure).toMatchObject({ code: 'GRPC', grpcCode: grpcCodes[name], ...expected });
     },
   );
+
+  test('of a method that the node lacks is not applied', async () => {
+    const trailers = { 'grpc-message': `the method ${path} is not implemented here` };
+    const channel = await connect(fail(grpcCodes.UNIMPLEMENTED, trailers));
+    const failure = await failureOf(channel.unary(path, request, within(5000)));
+    expect(failure).toMatchObject({ outcome: 'not-applied' });
+  });
+
+  test('that ends with OK but no message has failed', async () => {
+    const channel = await connect(fail(grpcCodes.OK));
+    const failure = await failureOf(channel.unary(path, request, within(5000)));
+    expect(failure).toMatchObject({ outcome: 'unknown', retryable: true });
+  });
 
   test('that is reset with ENHANCE_YOUR_CALM has an unknown outcome', async () => {
     const enhanceYourCalm = 11;

@@ -140,7 +140,11 @@ test('a node without pipelining gets separate calls', async () => {
   const server = await serveHttp2((stream, _, headers) => {
     paths.push(String(headers[':path']));
     stream.on('data', () => undefined);
-    if (headers[':path'] === pipelinePath) respond(stream, [], { 'grpc-status': '12' });
+    if (headers[':path'] === pipelinePath)
+      respond(stream, [], {
+        'grpc-status': '12',
+        'grpc-message': `the method ${pipelinePath} is not implemented here`,
+      });
     else stream.on('end', () => respond(stream, [Buffer.from('single')]));
   });
   toClose.push(() => server.close());
@@ -151,6 +155,20 @@ test('a node without pipelining gets separate calls', async () => {
   expect(first.map(String)).toEqual(['single', 'single']);
   await channel.unary(getPath, getA, within(5000));
   expect(paths).toEqual([pipelinePath, atomicPath, atomicPath, getPath]);
+});
+
+test("a proxy's refusal of the pipeline leaves a write unknown, and does not send it again", async () => {
+  const paths: string[] = [];
+  const server = await serveHttp2((stream, _, headers) => {
+    paths.push(String(headers[':path']));
+    respond(stream, [], { 'grpc-status': '12' });
+  });
+  toClose.push(() => server.close());
+  const channel = await connect(server.port);
+  await expect(channel.unary(atomicPath, setA, within(5000))).rejects.toMatchObject({
+    outcome: 'unknown',
+  });
+  expect(paths).toEqual([pipelinePath]);
 });
 
 describe('when the connection breaks', () => {

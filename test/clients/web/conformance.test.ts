@@ -135,7 +135,8 @@ describe('in every runtime', () => {
         { name: 'KvorumCallError', code: 'UNAUTHENTICATED', outcome: 'not-applied' },
         { code: 'DATABASE_NOT_FOUND', outcome: 'not-applied' },
         {
-          message: `${proxy.url}/notFound responded with HTTP status 404, not as a Kvorum database`,
+          name: 'OutcomeUnknownError',
+          message: expect.stringContaining('HTTP status 404, not as a Kvorum database'),
         },
         { name: 'OutcomeUnknownError', outcome: 'unknown' },
       ]),

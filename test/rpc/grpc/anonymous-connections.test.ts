@@ -416,6 +416,15 @@ describe('the HTTP port', () => {
     session.destroy();
   });
 
+  test('refuses a large gRPC-Web call with a wrong token in gRPC-Web, unlike a proxy', async () => {
+    const { http } = await start();
+    using client = await TcpClient.open(http.port);
+    const path = '/v2/kvorum.kv.v1.KV/AtomicOnce';
+    client.send(http1('POST', path, 'x'.repeat(100_000), headerLines('wrong')));
+    await client.find(/grpc-status-details-bin/);
+    expect(client.text).toContain('grpc-status: 16');
+  });
+
   test('limits the requests and bytes of one HTTP/2 connection', async () => {
     const { http } = await start();
     const session = connectHttp2(`http://127.0.0.1:${http.port}`);

@@ -23,6 +23,8 @@ type Route = {
   readonly hosts: readonly Host[];
   readonly isReliable?: boolean;
   readonly connection?: Connection;
+  /** Puts a proxy before each channel. */
+  readonly through?: ((channel: ClientChannel) => ClientChannel) | undefined;
 };
 
 export function openClient(route: Route, world: Deps): KvorumClient {
@@ -31,7 +33,10 @@ export function openClient(route: Route, world: Deps): KvorumClient {
     {
       clock: clientClock(world.cluster.scheduler),
       connection: route.connection,
-      openChannel: (endpoint) => new BalancedChannel(endpoint, route, world),
+      openChannel: (endpoint) => {
+        const channel = new BalancedChannel(endpoint, route, world);
+        return route.through?.(channel) ?? channel;
+      },
     },
   );
 }

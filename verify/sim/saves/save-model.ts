@@ -1,4 +1,7 @@
-/** Checks that the log has each client's saves of a key in the order of the calls (A-12), whatever their outcomes. */
+/**
+ * Checks that the log has each client's saves of a key once and in the order of the calls (A-12), whatever their outcomes. The
+ * log must have no save that was reported as not applied (I-23).
+ */
 import type { Mutation } from '../../../api/model/index.ts';
 import { textOf } from '../oracle/model/model-key.ts';
 import type { Findings } from '../world/findings.ts';
@@ -18,6 +21,7 @@ export class SaveModel {
   readonly #latest = new Map<string, number>();
   /** The index of each committed save. */
   readonly #indexes = new Map<number, number>();
+  readonly #notApplied = new Set<number>();
 
   constructor(findings: Findings) {
     this.#findings = findings;
@@ -25,6 +29,11 @@ export class SaveModel {
 
   isCommitted(number: number): boolean {
     return this.#indexes.has(number);
+  }
+
+  onNotApplied(number: number): void {
+    this.#notApplied.add(number);
+    this.#checkOutcome(number);
   }
 
   /** `index` is that of the versionstamp, which a repeat shares. Returns false for a commit of another workload. */
@@ -37,11 +46,17 @@ export class SaveModel {
       isOurs = true;
       if (this.#indexes.get(number) === index) continue;
       this.#indexes.set(number, index);
+      this.#checkOutcome(number);
       const latest = this.#latest.get(textOf(mutation.key)) ?? 0;
       if (number <= latest)
         this.#findings.report('A-12', `save ${number} commits at ${index}, after save ${latest}`);
       this.#latest.set(textOf(mutation.key), number);
     }
     return isOurs;
+  }
+
+  #checkOutcome(number: number): void {
+    if (this.#notApplied.has(number) && this.isCommitted(number))
+      this.#findings.report('I-23', `save ${number} commits, but was reported as not applied`);
   }
 }

@@ -1,10 +1,15 @@
-/** Programs that save and read their own keys without waiting for a response, as an editor does at each keystroke. */
+/**
+ * Programs that save and read their own keys without waiting for a response, as an editor does at each keystroke. They reach
+ * the cluster through a faulty proxy.
+ */
 import type { Random } from '../../../base/random.ts';
+import { KvorumCallError } from '../../../client/core/index.ts';
 import type { Kv, KvCallOptions, KvKey, KvSetOptions } from '../../../client/index.ts';
 import type { World } from '../groups/world.ts';
 import { chance, exponential, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import { bytesOf, type User } from '../workload/client.ts';
 import { ignoreTransient, openRealKv } from '../workload/real-clients.ts';
+import { FaultyProxy } from './proxy.ts';
 import { numberOfSave, textOfSave, type SaveModel } from './save-model.ts';
 
 const burstMs = 250;
@@ -31,6 +36,7 @@ export class Savers implements User {
   readonly #model: SaveModel;
   readonly #deps: Deps;
   readonly #random: Random;
+  readonly #proxy: FaultyProxy;
   readonly #notes: readonly Note[];
   #count = 0;
   #pendingCount = 0;
@@ -41,8 +47,9 @@ export class Savers implements User {
     this.#model = model;
     this.#deps = deps;
     this.#random = random;
+    this.#proxy = new FaultyProxy(streamOf(deps.seed, 'proxy'), deps);
     this.#notes = [undefined, 'save'].flatMap((keyPrefix, writer) => {
-      const kv = openRealKv({ database, random, keyPrefix }, deps);
+      const kv = openRealKv({ database, random, keyPrefix, through: this.#proxy.before }, deps);
       return [0, 1].map((note) => ({
         kv,
         key: ['~notes', writer, note],
@@ -53,7 +60,7 @@ export class Savers implements User {
   }
 
   get isIdle(): boolean {
-    return this.#pendingCount === 0;
+    return this.#pendingCount === 0 && this.#proxy.isIdle;
   }
 
   start(): void {
@@ -105,7 +112,11 @@ export class Savers implements User {
       () => number,
       () => before,
     );
-    await set;
+    await set.catch((error: unknown) => {
+      if (error instanceof KvorumCallError && error.outcome === 'not-applied')
+        this.#model.onNotApplied(number);
+      throw error;
+    });
     this.#deps.findings.require(
       this.#model.isCommitted(number),
       'lost',

@@ -1,7 +1,7 @@
 /** The real `Kv`, on the simulator's clock and network. */
 import { deserializeOrThrow, serialize } from '../../../api/values/index.ts';
 import type { Random } from '../../../base/random.ts';
-import { Connection, KvorumCallError } from '../../../client/core/index.ts';
+import { Connection, KvorumCallError, type ClientChannel } from '../../../client/core/index.ts';
 import {
   Calls,
   keyedSender,
@@ -34,10 +34,11 @@ type Options = {
   readonly keyPrefix?: string | undefined;
   /** Its connections do not break at random. */
   readonly isReliable?: boolean;
+  readonly through?: (channel: ClientChannel) => ClientChannel;
 };
 
 export function openRealKv(
-  { database, random, keyPrefix, isReliable = false }: Options,
+  { database, random, keyPrefix, isReliable = false, through }: Options,
   deps: Pick<World, 'seed' | 'cluster' | 'spawn'>,
 ): Kv {
   const { hosts, scheduler } = deps.cluster;
@@ -49,7 +50,7 @@ export function openRealKv(
       ? sessionSender(calls, (task) => clock.soon(task))
       : keyedSender(calls, () => bytesOf(`${keyPrefix} ${(keyCount += 1)}`));
   const connection = new Connection(clock);
-  const client = openClient({ database, random, hosts, isReliable, connection }, deps);
+  const client = openClient({ database, random, hosts, isReliable, connection, through }, deps);
   return new Kv(new Calls({ timeoutMs }, { client, codec, clock, random, sender, connection }));
 }
 
