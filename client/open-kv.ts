@@ -41,7 +41,7 @@ import { adopt, tracedKv } from './tracing/traced-kv.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
 import { findRoute } from './transport/url-route.ts';
-import { isNonGrpcServer } from './core/call-failures.ts';
+import { isBareRefusal, isNonGrpcServer } from './core/call-failures.ts';
 import { isWebEndpoint } from './transport/web-connection.ts';
 import { ThreadedClient } from './consumer-thread/client.ts';
 import type { NoRoute, Route, RouteOptions } from './transport/url-route.ts';
@@ -277,13 +277,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     return await openNow({ ...claims, endpoints: route.endpoints }, deps, open);
   } catch (error) {
     // A proxy may pass only the paths of KV Connect.
-    if (
-      mayLeaveToDeno &&
-      error instanceof KvorumCallError &&
-      error.code === 'GRPC' &&
-      error.outcome === 'not-applied'
-    )
-      return undefined;
+    if (mayLeaveToDeno && isBareRefusal(error) && error.code === 'GRPC') return undefined;
     throw error;
   }
 }

@@ -55,11 +55,13 @@ export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Prom
   let servedAt = clock.monotonic();
   let beganAt = servedAt;
   let wasServed = false;
+  let hasBeenServed = false;
   let token: string | undefined;
   let wasAccepted = false;
   const onServed = (): void => {
     servedAt = clock.monotonic();
     wasServed = true;
+    hasBeenServed = true;
     wasAccepted = true;
     route.onServed();
   };
@@ -83,7 +85,7 @@ export async function consume(handlers: QueueHandlers, deps: ConsumerDeps): Prom
     const unservedMsMax = handlers.signal.aborted ? drainMsMax : timeoutMs;
     const isOver = handlers.isDone() || clock.monotonic() - servedAt >= unservedMsMax;
     if (!isOver && nextToken && isTokenRefusal(failure)) return renew(failure);
-    if (isOver || !mayResume(failure)) throw failure;
+    if (isOver || !mayResume(failure, hasBeenServed)) throw failure;
     route.moveOn(failure);
     return wasServed ? firstBackoffMs : backoffMs;
   };
