@@ -7,7 +7,7 @@
 import type { Predecessor } from '../../api/model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import type { AtomicCommand } from '../../storage/index.ts';
+import type { Next, Proposal, Stage } from './proposal.ts';
 
 /** Short, because a predecessor that a node has refused never arrives. */
 const waitMs = 200;
@@ -16,24 +16,31 @@ const namesMax = 16_384;
 
 type Early = {
   readonly name: string | undefined;
-  readonly propose: () => void;
+  readonly proposal: Proposal;
   readonly missing: Set<string>;
   readonly timer: Timer;
 };
 
-export class EarlyCommits {
+export class EarlyCommits implements Stage {
   readonly #clock: Clock;
+  readonly #next: Next;
   #names = new Set<string>();
   #olderNames = new Set<string>();
   /** By the name of each missing predecessor. The limits on writes in flight bound them. */
   readonly #waiting = new Map<string, Set<Early>>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, next: Next) {
     this.#clock = clock;
+    this.#next = next;
   }
 
-  /** Calls `propose` once: at once, or after a wait. */
-  enter({ session, idempotency, after }: AtomicCommand, propose: () => void): void {
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0;
+  }
+
+  enter(proposal: Proposal): void {
+    if (proposal.command.kind !== 'atomic') return this.#next.enter(proposal);
+    const { session, idempotency, after } = proposal.command;
     const name = session
       ? nameOf({ session: session.id, seq: session.seq })
       : idempotency && nameOf({ idempotencyKey: idempotency.key });
@@ -41,12 +48,13 @@ export class EarlyCommits {
       ?.map(nameOf)
       .filter((each) => !this.#names.has(each) && !this.#olderNames.has(each));
     if (missing === undefined || missing.length === 0) {
-      propose();
-      this.#release(this.#onProposed(name));
+      this.#next.enter(proposal);
+      this.#remember(name);
+      if (this.#waiting.size > 0) this.#release(this.#takeSuccessors(name));
       return;
     }
     const timer = this.#clock.after(waitMs, () => this.#release([early]));
-    const early: Early = { name, propose, missing: new Set(missing), timer };
+    const early: Early = { name, proposal, missing: new Set(missing), timer };
     for (const each of missing)
       this.#waiting.set(each, (this.#waiting.get(each) ?? new Set<Early>()).add(early));
   }
@@ -61,16 +69,20 @@ export class EarlyCommits {
     for (const early of ready) {
       early.timer.cancel();
       for (const name of early.missing) this.#stopWaiting(early, name);
-      early.propose();
-      ready.push(...this.#onProposed(early.name));
+      this.#next.enter(early.proposal);
+      this.#remember(early.name);
+      ready.push(...this.#takeSuccessors(early.name));
     }
   }
 
-  /** Returns the commits that waited only for this commit. */
-  #onProposed(name: string | undefined): Early[] {
-    if (name === undefined) return [];
-    if (this.#names.add(name).size >= namesMax)
+  #remember(name: string | undefined): void {
+    if (name !== undefined && this.#names.add(name).size >= namesMax)
       [this.#olderNames, this.#names] = [this.#names, new Set()];
+  }
+
+  /** Returns the commits that waited only for this commit. */
+  #takeSuccessors(name: string | undefined): Early[] {
+    if (name === undefined) return [];
     const successors = [...(this.#waiting.get(name) ?? [])];
     for (const early of successors) this.#stopWaiting(early, name);
     return successors.filter(({ missing }) => missing.size === 0);

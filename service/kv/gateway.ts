@@ -1,24 +1,18 @@
 /**
- * Routes client requests, whichever node leads. Writes pass through set-batcher.ts to pending-writes.ts. Strong reads
- * get a ticket from the leader lease, a read lease or ReadIndex.
+ * Routes client requests, whichever node leads. Writes pass through set-batcher.ts to pending-writes.ts, and from there to
+ * the leader's intake.ts. Strong reads get a ticket from the leader lease, a read lease or ReadIndex.
  */
 import { asMonotonicMs } from '../../base/brand.ts';
 import { microtask } from '../../base/real-time.ts';
 import type { DatabaseNumber, LogIndex, MonotonicMs, NodeId, Term } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
-import type { CoreEvent, Entry, ProposalOutcome, RaftNode, ReadTicket } from '../../raft/index.ts';
+import type { CoreEvent, Entry, RaftNode, ReadTicket } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult } from '../../storage/index.ts';
-import {
-  callerOf,
-  clusterVersionOf,
-  changesAccess,
-  storesMore,
-  UnappliedEntries,
-} from '../../storage/index.ts';
+import { callerOf, clusterVersionOf, UnappliedEntries } from '../../storage/index.ts';
+import type { AdmissionDeps } from './admission.ts';
 import { AppliedWaiters } from './applied-waiters.ts';
 import {
-  DiskFullError,
   DivergedError,
   electionHoldMs,
   NoLeaderError,
@@ -26,7 +20,6 @@ import {
   StoppingError,
   UpgradeRequiredError,
   writesInFlightMax,
-  DatabaseMovingError,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { featureVersions, latestClusterVersion } from '../../api/model/index.ts';
@@ -42,21 +35,19 @@ import type {
 } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
 import { ReadMeter } from '../usage/read-meter.ts';
-import { UserRecords } from '../usage/user-records.ts';
-import { WriteGate, type GatedWrite } from '../usage/write-gate.ts';
+import type { WriteGate } from '../usage/write-gate.ts';
+import { Intake } from './intake.ts';
 import { SetBatchers } from './set-batcher.ts';
 import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
-import { decodeForwarded, toForwardOutcome } from './proposal-outcomes.ts';
-import { Resolver } from './resolver.ts';
+import { decodeForwarded, toForwardOutcome, toRefusedOutcome } from './proposal-outcomes.ts';
 import { awaitClusterVersion, versionWaitMs } from './version-gate.ts';
-import { databaseOf, deletedRangesOf } from './write-costs.ts';
+import { databaseOf } from './write-costs.ts';
 
 /** The part of the Raft node that the gateway uses. */
 export type GatewayNode = Pick<
   RaftNode<Applied>,
-  | 'propose'
   | 'proposeIn'
   | 'logEnd'
   | 'commandsAhead'
@@ -73,29 +64,23 @@ export type GatewayNode = Pick<
   | 'leadership'
 >;
 
-export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward' | 'isRemoved'> & {
-  readonly state: KvReads;
-  readonly status: () => NodeStatus;
-  /** Returns the host:port of a member's gRPC listener. */
-  readonly grpcAddressOf: (id: NodeId) => string | undefined;
-  readonly nameOf: (id: NodeId) => string;
-  /** Returns why this node is not ready, unless it only lacks a leader. */
-  readonly readObstacle?: () => string | undefined;
-  /** Returns true if the database must leave the remaining disk space to the others. */
-  readonly crowdsDisk?: (database: DatabaseNumber) => boolean;
-  /** Returns true while the database's writes outrun its move. */
-  readonly holdsWrites?: (database: DatabaseNumber) => boolean;
-};
+export type GatewayDeps = Pick<PendingWritesDeps, 'clock' | 'logger' | 'forward' | 'isRemoved'> &
+  Pick<AdmissionDeps, 'nameOf' | 'crowdsDisk' | 'holdsWrites'> & {
+    readonly state: KvReads;
+    readonly status: () => NodeStatus;
+    /** Returns the host:port of a member's gRPC listener. */
+    readonly grpcAddressOf: (id: NodeId) => string | undefined;
+    /** Returns why this node is not ready, unless it only lacks a leader. */
+    readonly readObstacle?: () => string | undefined;
+  };
 
 export class RequestGateway implements Gateway {
   readonly state: KvReads;
   /** Slows the writes that add to a backlog. */
   readonly throttle: Pick<WriteGate, 'allow'>;
   readonly reads: ReadMeter;
-  readonly #gate: WriteGate;
-  readonly #userRecords: UserRecords;
-  readonly #resolver: Resolver;
-  /** Waiting and pending writes, and batched sets. */
+  readonly #intake: Intake;
+  /** Pending writes, and batched sets. */
   readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
@@ -115,18 +100,15 @@ export class RequestGateway implements Gateway {
     this.state = deps.state;
     const { clock } = deps;
     this.reads = new ReadMeter(deps);
-    this.#gate = new WriteGate(deps);
-    this.#userRecords = new UserRecords(clock, deps.state);
-    this.throttle = this.#gate;
+    this.#intake = new Intake({ ...deps, node: this.#requireNode, leads: this.#leads });
+    this.throttle = this.#intake.gate;
     this.#appliedWaiters = new AppliedWaiters(deps);
     this.#leaderWaiters = new LeaderWaiters(deps);
-    this.#resolver = new Resolver({ ...deps, node: () => this.#requireNode() });
     this.#writes = new PendingWrites(owner, {
       ...deps,
-      node: () => this.#requireNode(),
+      node: this.#requireNode,
       isDiverged: () => this.isDiverged,
-      admit: (command, user) => this.#admit(command, user),
-      resolver: this.#resolver,
+      intake: this.#intake,
       inFlight: this.#inFlight,
       leaderWaiters: this.#leaderWaiters,
       appliedWaiters: this.#appliedWaiters,
@@ -134,7 +116,7 @@ export class RequestGateway implements Gateway {
     this.#sets = new SetBatchers({
       clock,
       inFlight: this.#inFlight,
-      write: (command, context) => this.#passGate(command, context),
+      write: (command, context) => this.#writes.add(command, context),
     });
     this.#unapplied = new UnappliedEntries({
       entries: (after, upTo) => this.#requireNode().unappliedEntries(after, upTo),
@@ -187,11 +169,11 @@ export class RequestGateway implements Gateway {
 
   /** The requests that this node has refused for a limit on rate. */
   refusedCount(database: DatabaseNumber): number {
-    return this.reads.rate.refusedCount(database) + this.#gate.rate.refusedCount(database);
+    return this.reads.rate.refusedCount(database) + this.#intake.gate.rate.refusedCount(database);
   }
 
   get refusedDatabases(): readonly number[] {
-    return [...this.reads.rate.refusedDatabases, ...this.#gate.rate.refusedDatabases];
+    return [...this.reads.rate.refusedDatabases, ...this.#intake.gate.rate.refusedDatabases];
   }
 
   tryLeaseRead(): ReadPermit | undefined {
@@ -262,52 +244,43 @@ export class RequestGateway implements Gateway {
   /** The leader's side of `forward`: proposes a peer's command if this node leads in exactly that term. */
   async proposeForwarded(
     term: Term,
-    command: Uint8Array,
+    bytes: Uint8Array,
     user: string | undefined,
     rivalry?: Rivalry,
   ): Promise<ForwardOutcome> {
-    const decoded = decodeForwarded(command);
-    if (decoded instanceof KvorumError) {
-      return { kind: 'refused', code: 'INVALID_REQUEST', message: decoded.message };
-    }
-    const needed = clusterVersionOf(decoded);
+    const command = decodeForwarded(bytes);
+    if (command instanceof KvorumError) return toRefusedOutcome(command);
+    const needed = clusterVersionOf(command);
     const { clusterVersion } = this.state;
     // The peer may have applied a rise before this node, so it repeats a command that is refused for its version.
-    const refusal =
-      needed > clusterVersion
-        ? new UpgradeRequiredError(needed, clusterVersion)
-        : this.#admit(decoded, user);
-    if (refusal !== undefined)
-      return { kind: 'refused', code: refusal.code, message: refusal.message };
-    const gated = this.#weigh(decoded, user);
+    if (needed > clusterVersion)
+      return toRefusedOutcome(new UpgradeRequiredError(needed, clusterVersion));
     return await new Promise((resolve) => {
-      const propose = (refused?: KvorumError): void => {
-        if (refused !== undefined) {
-          resolve({ kind: 'refused', code: refused.code, message: refused.message });
-          return;
-        }
-        const settle = (outcome: ProposalOutcome<Applied>): void => {
-          if (gated !== undefined) this.#gate.leave(gated);
-          const isCommitted = outcome.kind === 'committed';
+      this.#intake.submit({
+        command,
+        bytes,
+        term,
+        user,
+        deadline: undefined,
+        rivalry,
+        settle: (outcome) => {
           // A diverged node's result may differ from the quorum's.
-          resolve(isCommitted && this.isDiverged ? { kind: 'unknown' } : toForwardOutcome(outcome));
-        };
-        this.#resolver.propose(decoded, settle, { term, bytes: command }, user, rivalry);
-      };
-      if (gated === undefined || this.#gate.tryEnter(gated)) propose();
-      else this.#gate.wait(gated, Infinity, propose);
+          const isUnknown = outcome.kind === 'committed' && this.isDiverged;
+          resolve(isUnknown ? { kind: 'unknown' } : toForwardOutcome(outcome));
+        },
+      });
     });
   }
 
   /** See `RaftNode.logEnd`. A peer takes its forwarded write for lost unless the log has it by then, so none may wait. */
   async logEnd(): ReturnType<GatewayNode['logEnd']> {
-    this.#flush();
+    this.#intake.flush();
     return await this.#requireNode().logEnd();
   }
 
   onApplied(entries: readonly Entry[], applied: readonly Applied[]): void {
     this.#writes.onApplied(entries, applied);
-    this.#resolver.onApplied();
+    this.#intake.onApplied();
     const last = entries.at(-1);
     if (last !== undefined) this.#appliedWaiters.onApplied(last.index);
   }
@@ -325,15 +298,21 @@ export class RequestGateway implements Gateway {
       this.#leaderWaiters.wake();
     }
     // The next leader decides on the waiting writes, and later writes must not overtake them on the way there.
-    if (kind === 'roleChanged' && !this.#leads) microtask(() => this.#flush());
+    if (kind === 'roleChanged' && !this.#leads()) {
+      microtask(() => {
+        this.#intake.flush();
+        this.#leaderWaiters.wake();
+      });
+    }
   }
 
   /** Fails every pending request: as not applied where that is proven, otherwise as unknown. Idempotent. */
   stop(): void {
     this.#stopping = true;
+    // First, so that the writes which wait there fail as not applied.
+    this.#intake.flush();
     this.#writes.stop();
     this.#sets.flush();
-    this.#flush();
     this.reads.flush();
     this.#appliedWaiters.stop();
     for (const settle of this.#ticketWaiters) settle();
@@ -350,18 +329,7 @@ export class RequestGateway implements Gateway {
     return this.#writes.size;
   }
 
-  #flush(): void {
-    this.#gate.flush();
-    this.#resolver.flush();
-  }
-
-  get #leads(): boolean {
-    return !this.#stopping && this.#node?.leadership().role === 'leader';
-  }
-
-  #weigh(command: ClientCommand, user: string | undefined): GatedWrite | undefined {
-    return this.#leads ? this.#gate.weigh(command, user) : undefined;
-  }
+  readonly #leads = (): boolean => !this.#stopping && this.#node?.leadership().role === 'leader';
 
   #submit(
     command: ClientCommand,
@@ -378,61 +346,6 @@ export class RequestGateway implements Gateway {
       ? { ...command, idempotency: { key, deadlineMs, caller: callerOf(context.user) } }
       : command;
     return this.#sets.of(database, context.user).write(named, context);
-  }
-
-  #passGate(command: ClientCommand, context: RequestContext): Promise<CommandResult> {
-    const gated = this.#weigh(command, context.user);
-    if (gated === undefined) return this.#writes.add(command, context);
-    if (this.#gate.tryEnter(gated)) return this.#entered(gated, context);
-    this.#inFlight.add(gated.database, 1, gated.user);
-    return new Promise((resolve, reject) => {
-      this.#gate.wait(gated, context.deadline, (refusal) => {
-        this.#inFlight.add(gated.database, -1, gated.user);
-        if (refusal === undefined) resolve(this.#entered(gated, context));
-        else reject(refusal);
-      });
-    });
-  }
-
-  #entered(gated: GatedWrite, context: RequestContext): Promise<CommandResult> {
-    const result = this.#writes.add(gated.command, context);
-    const leave = (): void => this.#gate.leave(gated);
-    result.then(leave, leave);
-    return result;
-  }
-
-  /** Returns the refusal, if any. Otherwise charges a user for the command's records. */
-  #admit(command: ClientCommand, user: string | undefined): KvorumError | undefined {
-    if (
-      (command.kind === 'atomic' || command.kind === 'writeBlob') &&
-      this.#deps.holdsWrites?.(command.database) === true
-    )
-      return new DatabaseMovingError();
-    if (
-      deletedRangesOf(command) > 0 &&
-      this.state.mustAwaitReclaim(databaseOf(command), user !== undefined)
-    ) {
-      return new OverloadedError(
-        'too many deleted ranges are still being reclaimed; try again later',
-      );
-    }
-    const { fullDisks } = this.#requireNode();
-    const isCrowding =
-      'database' in command &&
-      !changesAccess(command) &&
-      this.#deps.crowdsDisk?.(databaseOf(command)) === true;
-    if ((fullDisks.length === 0 && !isCrowding) || !storesMore(command) || this.#isRepeat(command))
-      return user === undefined ? undefined : this.#userRecords.take(command, user);
-    if (fullDisks.length > 0) return DiskFullError.of(fullDisks.map((id) => this.#deps.nameOf(id)));
-    return new DiskFullError(
-      'the disk of this node is getting full and this database is the largest, so nothing was written: the remaining space is kept for the others until you free some',
-    );
-  }
-
-  /** A repeat stores nothing, and a final refusal would tell its client that an applied write was not. */
-  #isRepeat(command: ClientCommand): boolean {
-    if (command.kind !== 'atomic' || command.idempotency === undefined) return false;
-    return this.state.hasIdempotencyKey(command.database, command.idempotency.key);
   }
 
   /** Returns undefined if the node has no ticket by `deadline`: it may know the read index and never apply it. */
@@ -466,8 +379,8 @@ export class RequestGateway implements Gateway {
     if (this.#stopping) throw new StoppingError();
   }
 
-  #requireNode(): GatewayNode {
+  readonly #requireNode = (): GatewayNode => {
     if (this.#node === undefined) throw new StoppingError();
     return this.#node;
-  }
+  };
 }

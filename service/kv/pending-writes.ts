@@ -16,7 +16,7 @@ import type { FairShare } from '../../base/fair-share.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { Entry, EntryId, ProposalOutcome, RaftNode } from '../../raft/index.ts';
+import type { Entry, EntryId, RaftNode } from '../../raft/index.ts';
 import type { Applied, ClientCommand, CommandResult, Origin } from '../../storage/index.ts';
 import { decodeCommandResult, encodeCommand } from '../../storage/index.ts';
 import type { AppliedWaiters } from './applied-waiters.ts';
@@ -35,9 +35,10 @@ import {
 } from '../../api/index.ts';
 import type { AskedPriority, RequestContext, Rivalry } from '../ports/gateway.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
+import type { Intake } from './intake.ts';
 import type { LeaderWaiters } from './leader-waiters.ts';
 import { refusals, tryDecode } from './proposal-outcomes.ts';
-import type { Resolver } from './resolver.ts';
+import type { IntakeOutcome } from './proposal.ts';
 import { databaseOf } from './write-costs.ts';
 
 /** How often pending writes are checked for expired deadlines. */
@@ -103,10 +104,8 @@ export type PendingWritesDeps = {
   /** Returns true once this node has been removed (M-11), after which no leader responds to it. */
   readonly isRemoved: () => boolean;
   readonly node: () => Pick<RaftNode<Applied>, 'leadership'>;
-  readonly resolver: Pick<Resolver, 'propose'>;
+  readonly intake: Pick<Intake, 'submit'>;
   readonly isDiverged: () => boolean;
-  /** On the leader: charges the user, or returns an error if the cluster has no capacity for the command. */
-  readonly admit: (command: ClientCommand, user: string | undefined) => KvorumError | undefined;
   /** Counts the pending writes. */
   readonly inFlight: FairShare;
   readonly leaderWaiters: LeaderWaiters;
@@ -221,19 +220,16 @@ export class PendingWrites {
     const node = this.#deps.node();
     const { role, term, leader } = node.leadership();
     if (role === 'leader') {
-      const refusal = this.#deps.admit(write.command, write.user);
-      if (refusal !== undefined) {
-        this.#reject(write, refusal);
-        return;
-      }
       write.state = { kind: 'proposed' };
-      this.#deps.resolver.propose(
-        write.command,
-        (outcome) => this.#onProposed(write, outcome),
-        undefined,
-        write.user,
-        this.#rivalryOf(write),
-      );
+      this.#deps.intake.submit({
+        command: write.command,
+        bytes: undefined,
+        term,
+        user: write.user,
+        deadline: write.deadline,
+        rivalry: this.#rivalryOf(write),
+        settle: (outcome) => this.#onProposed(write, outcome),
+      });
     } else if (leader !== undefined) {
       this.#forward(write, leader, term);
     } else {
@@ -284,7 +280,7 @@ export class PendingWrites {
     return { waitMs: Math.floor(Math.min(spareMs, turnMsMax)), priority };
   }
 
-  #onProposed(write: PendingWrite, outcome: ProposalOutcome<Applied>): void {
+  #onProposed(write: PendingWrite, outcome: IntakeOutcome): void {
     invariant(write.state.kind === 'proposed', 'an outcome for a write that is not proposed');
     switch (outcome.kind) {
       case 'committed':
@@ -297,6 +293,9 @@ export class PendingWrites {
         if (outcome.reason === 'notLeader' || outcome.reason === 'transferring') {
           this.#attemptLater(write);
         } else this.#reject(write, refusals[outcome.reason]());
+        return;
+      case 'declined':
+        this.#reject(write, outcome.error);
         return;
       case 'unknown':
         this.#reject(write, stoppedEarly());

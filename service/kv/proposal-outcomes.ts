@@ -10,6 +10,7 @@ import {
   StoppingError,
 } from '../../api/index.ts';
 import type { ForwardOutcome } from '../ports/peer.ts';
+import type { IntakeOutcome } from './proposal.ts';
 
 /** The client's error for each reason why the core refuses a proposal. */
 export const refusals = {
@@ -57,7 +58,11 @@ export function decodeForwarded(bytes: Uint8Array): ClientCommand | KvorumError 
     : new InvalidRequestError(`the command is invalid: ${problem}`);
 }
 
-export function toForwardOutcome(outcome: ProposalOutcome<Applied>): ForwardOutcome {
+export function toRefusedOutcome({ code, message }: KvorumError): ForwardOutcome {
+  return { kind: 'refused', code, message };
+}
+
+export function toForwardOutcome(outcome: IntakeOutcome): ForwardOutcome {
   switch (outcome.kind) {
     case 'committed':
       return outcome.result.result === undefined
@@ -71,6 +76,8 @@ export function toForwardOutcome(outcome: ProposalOutcome<Applied>): ForwardOutc
         code: forwardedRefusalCodes[outcome.reason],
         message: refusals[outcome.reason]().message,
       };
+    case 'declined':
+      return toRefusedOutcome(outcome.error);
     case 'unknown':
       return { kind: 'unknown' };
   }

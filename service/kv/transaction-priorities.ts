@@ -7,22 +7,15 @@ import { limits } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
-import type { AtomicCommand, Contender } from '../../storage/index.ts';
-import type { KvReads, Rivalry } from '../ports/gateway.ts';
+import type { Contender } from '../../storage/index.ts';
+import type { KvReads } from '../ports/gateway.ts';
+import type { IntakeOutcome, Next, Proposal, Stage } from './proposal.ts';
 
 /** Limit on the work of finding one commit's blocker. Beyond it, the commit does not wait. */
 const workMax = 65_536;
 
-export type PriorityEvents = {
-  /** Of a commit that uses priority: no later commit can overtake it any more. */
-  readonly onOrdered?: () => void;
-  /** Of a commit that has got priority. */
-  readonly onSettled?: (hasLost: boolean) => void;
-};
-
-type Propose = (events?: PriorityEvents) => void;
-
 type Commit = {
+  readonly proposal: Proposal;
   readonly database: number;
   readonly user: string | undefined;
   readonly contender: Contender;
@@ -30,8 +23,6 @@ type Commit = {
   readonly since: number;
   /** Present while it has priority, or waits for it. */
   claim: Claim | undefined;
-  /** Present while it waits. */
-  propose: Propose | undefined;
   /** Ends its wait, and later its priority. */
   timer: Timer | undefined;
 };
@@ -45,40 +36,46 @@ type Claim = {
 
 type Deps = { readonly clock: Clock; readonly state: Pick<KvReads, 'trackedRanges'> };
 
-export class TransactionPriorities {
+export class TransactionPriorities implements Stage {
   readonly #deps: Deps;
+  readonly #next: Next;
   /** The commits with a claim, by database and by the claim's name. No map is empty. */
   readonly #claimants = new Map<number, Map<string, Commit>>();
+  /** The limits on writes in flight bound them. */
+  readonly #waiting = new Set<Commit>();
   readonly #shares = new FairShare(limits.turnsMax);
 
-  constructor(deps: Deps) {
+  constructor(deps: Deps, next: Next) {
     this.#deps = deps;
+    this.#next = next;
   }
 
-  /** Calls `propose` once: at once, or after a wait for other transactions. */
-  enter(
-    command: AtomicCommand,
-    user: string | undefined,
-    { waitMs, priority }: Rivalry,
-    propose: Propose,
-  ): void {
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0;
+  }
+
+  enter(proposal: Proposal): void {
+    const { command, user, rivalry } = proposal;
+    if (rivalry === undefined || command.kind !== 'atomic') return this.#next.enter(proposal);
+    const { waitMs, priority } = rivalry;
     const { database } = command;
     const { keepMs = 0, ageMs = 0, unprotected = [] } = priority ?? {};
-    if (keepMs === 0 && !this.#claimants.has(database)) return propose();
+    if (keepMs === 0 && !this.#claimants.has(database)) return this.#next.enter(proposal);
     const name = `${priority?.id} ${user}`;
     const earlier = priority && this.#claimants.get(database)?.get(name);
-    if (earlier !== undefined && earlier.propose === undefined) {
+    if (earlier !== undefined && !this.#waiting.has(earlier)) {
       // With `keepMs`, this is a resent request.
-      return propose(keepMs > 0 ? {} : { onOrdered: () => this.#endClaim(earlier) });
+      if (keepMs === 0) proposal.onOrdered = () => this.#endClaim(earlier);
+      return this.#next.enter(proposal);
     }
     const { clock, state } = this.#deps;
     const commit: Commit = {
+      proposal,
       database,
       user,
       contender: state.trackedRanges().contenderOf(command, unprotected),
       since: clock.monotonic() - ageMs,
       claim: undefined,
-      propose,
       timer: clock.after(Math.min(waitMs, limits.turnMsMax), () => this.#giveUp(commit)),
     };
     if (keepMs > 0 && earlier === undefined && this.#shares.hasRoom(database, 1, user)) {
@@ -87,18 +84,19 @@ export class TransactionPriorities {
       const claimants = this.#claimants.get(database) ?? new Map<string, Commit>();
       this.#claimants.set(database, claimants.set(name, commit));
     }
+    this.#waiting.add(commit);
     this.#advance(commit);
   }
 
   /** Ends all priorities, and proposes the waiting commits. */
   flush(): void {
     const claimants = [...this.#claimants.values()].flatMap((each) => Array.from(each.values()));
-    const blocked = claimants.flatMap((claimant) => this.#removeClaim(claimant));
-    for (const commit of blocked) this.#release(commit);
+    for (const claimant of claimants) this.#removeClaim(claimant);
+    for (const commit of this.#waiting) this.#release(commit);
   }
 
   #advance(commit: Commit): void {
-    if (commit.propose === undefined) return;
+    if (!this.#waiting.has(commit)) return;
     const blocker = this.#findBlocker(commit);
     if (blocker === undefined) return this.#release(commit);
     invariant(blocker.claim !== undefined, 'a commit waits for a claim that has ended');
@@ -110,7 +108,7 @@ export class TransactionPriorities {
     const { contender, claim, user, since } = commit;
     let work = 0;
     for (const other of this.#claimants.get(commit.database)?.values() ?? []) {
-      if (other === commit || (other.propose !== undefined && other.since >= since)) continue;
+      if (other === commit || (this.#waiting.has(other) && other.since >= since)) continue;
       // A user cannot hold up the backend.
       if (other.user !== undefined && user === undefined) continue;
       work += contender.workAgainst(other.contender) + other.contender.workAgainst(contender);
@@ -123,16 +121,20 @@ export class TransactionPriorities {
   }
 
   #release(commit: Commit): void {
-    const { propose, claim } = commit;
+    const { proposal, claim } = commit;
     commit.timer?.cancel();
-    commit.propose = undefined;
-    if (claim === undefined) return propose?.();
-    const onSettled = (hasLost: boolean): void => {
-      if (!hasLost) this.#endClaim(commit);
-      else if (commit.claim !== undefined)
-        commit.timer = this.#deps.clock.after(claim.keepMs, () => this.#endClaim(commit));
-    };
-    propose?.({ onSettled });
+    if (!this.#waiting.delete(commit)) return;
+    if (claim !== undefined) {
+      const { settle } = proposal;
+      proposal.hasPriority = true;
+      proposal.settle = (outcome) => {
+        settle(outcome);
+        if (!hasFailedChecks(outcome)) this.#endClaim(commit);
+        else if (commit.claim !== undefined)
+          commit.timer = this.#deps.clock.after(claim.keepMs, () => this.#endClaim(commit));
+      };
+    }
+    this.#next.enter(proposal);
   }
 
   #giveUp(commit: Commit): void {
@@ -157,4 +159,9 @@ export class TransactionPriorities {
     if (claimants?.size === 0) this.#claimants.delete(database);
     return claim.blocked;
   }
+}
+
+function hasFailedChecks(outcome: IntakeOutcome): boolean {
+  const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
+  return result?.kind === 'conflict' && result.failedChecks.length > 0;
 }

@@ -1,7 +1,7 @@
 /** What a write adds to the backlog of each background task, in the unit of the task's steps. */
 import type { TaskName } from '../../base/scheduler.ts';
 import { keysPerRange, readInlineCommit, type ClientCommand } from '../../storage/index.ts';
-import { featureVersions, type Mutation } from '../../api/model/index.ts';
+import { featureVersions, mutationTraits, type Mutation } from '../../api/model/index.ts';
 
 type Cost = (command: ClientCommand, clusterVersion: number) => number;
 
@@ -50,7 +50,10 @@ function storedBytes(command: ClientCommand): number {
 }
 
 export function deletedRangesOf(command: ClientCommand): number {
-  return sumOf(command, ({ kind }) => Number(kind === 'deleteRange'));
+  if (command.kind !== 'atomic') return 0;
+  let count = 0;
+  for (const { kind } of command.mutations) if (mutationTraits[kind].target === 'range') count += 1;
+  return count;
 }
 
 function sumOf(command: ClientCommand, costOf: (mutation: Mutation) => number): number {

@@ -59,6 +59,10 @@ export class DatabaseQueues {
     this.#rate = rate;
   }
 
+  get isEmpty(): boolean {
+    return this.#queues.size === 0;
+  }
+
   /** True if a new request must wait behind others, or for the rate limit. */
   mustWait(party: Party): boolean {
     const queue = this.#queues.get(partyKeyOf(party.database, party.user));

@@ -15,6 +15,7 @@ import type { Clock } from '../../base/clock.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { TaskName } from '../../base/scheduler.ts';
 import { costOf, type ClientCommand } from '../../storage/index.ts';
+import type { Next, Proposal, Stage } from '../kv/proposal.ts';
 import { databaseOf, writeCosts } from '../kv/write-costs.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import { DatabaseQueues, unitsPerRound } from './database-queues.ts';
@@ -46,23 +47,43 @@ type WriteGateDeps = {
   readonly state: Pick<KvReads, 'clusterVersion' | 'quotaOf' | 'hasIdempotencyKey'>;
 };
 
-export class WriteGate {
+export class WriteGate implements Stage {
   readonly rate: RateLimit;
   /** Repeats have the same rate again. Beyond it they count as writes. */
   readonly #repeats: RateLimit;
   readonly #state: WriteGateDeps['state'];
+  readonly #next: Next;
   readonly #queues: DatabaseQueues;
   readonly #inFlight = new FairShare(unitsInFlightMax);
   /** What writes may still add, for each task that is behind. Negative after a write that cost more than was left. */
   readonly #credits = new Map<TaskName, number>();
 
-  constructor({ clock, state }: WriteGateDeps) {
+  constructor({ clock, state }: WriteGateDeps, next: Next) {
     const perSecondOf = (database: DatabaseNumber): number =>
       state.quotaOf(database).writesPerSecond;
     this.#state = state;
+    this.#next = next;
     this.rate = new RateLimit(clock, 'writes per second', perSecondOf);
     this.#repeats = new RateLimit(clock, 'repeats per second', perSecondOf);
     this.#queues = new DatabaseQueues(clock, this.rate);
+  }
+
+  get isEmpty(): boolean {
+    return this.#queues.isEmpty;
+  }
+
+  enter(proposal: Proposal): void {
+    const { command, user, deadline, settle } = proposal;
+    const write = this.weigh(command, user);
+    proposal.settle = (outcome) => {
+      this.leave(write);
+      settle(outcome);
+    };
+    if (this.tryEnter(write)) return this.#next.enter(proposal);
+    // A refused write has not entered, so it gets the `settle` that does not leave.
+    this.wait(write, deadline ?? Infinity, (error) =>
+      error === undefined ? this.#next.enter(proposal) : settle({ kind: 'declined', error }),
+    );
   }
 
   weigh(command: ClientCommand, user: string | undefined): GatedWrite {
@@ -92,7 +113,7 @@ export class WriteGate {
         this.#crowdsOthers(database, undefined) ||
         (user !== undefined && this.#crowdsOthers(database, user)));
     if (mustQueue || this.#admit(write) !== undefined) return false;
-    this.#enter(write);
+    this.#charge(write);
     return true;
   }
 
@@ -108,7 +129,7 @@ export class WriteGate {
       units,
       admit: () => this.#admit(write),
       start: () => {
-        this.#enter(write);
+        this.#charge(write);
         settle();
       },
       refuse: (isOverRate) =>
@@ -179,7 +200,7 @@ export class WriteGate {
     return undefined;
   }
 
-  #enter(write: GatedWrite): void {
+  #charge(write: GatedWrite): void {
     const { database, user, tokens, units } = write;
     if (tokens !== undefined) this.rate.take(write, tokens);
     this.#inFlight.add(database, units, user);

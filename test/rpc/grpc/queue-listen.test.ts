@@ -84,7 +84,7 @@ test('a settlement with an unknown outcome does not block the consumer for long'
   const consumer = await node.listen();
   await node.enqueue(['x']);
   // As when a snapshot skips the settlement's log entry.
-  vi.spyOn(node.kv.raft, 'propose').mockImplementation(() => undefined);
+  vi.spyOn(node.kv.raft, 'proposeIn').mockImplementation(() => undefined);
   consumer.acknowledge(0);
   await node.kv.clock.advance(9900);
   expect(consumer.end).toBeUndefined();

@@ -38,7 +38,6 @@ function makeGateway(readObstacle?: string) {
   const removal = { isDone: false };
   const disks: { full: readonly NodeId[] } = { full: [] };
   const node: GatewayNode = {
-    propose: (_bytes, settle) => proposals.push(settle),
     proposeIn: (_term, _bytes, settle) => proposals.push(settle),
     logEnd: async () => ({ term: asTerm(5), index: asLogIndex(proposals.length) }),
     tryReadTicket: () => undefined,
@@ -498,10 +497,18 @@ describe('a command that a peer forwards', () => {
     ['tooLarge', 'INVALID_REQUEST'],
     ['stopped', 'NOT_LEADER'],
   ] as const)('is refused when the core reports %s', async (reason, code) => {
-    const { gateway, proposals } = makeGateway();
+    const { gateway, leadership, proposals } = makeGateway();
+    leadership.role = 'leader';
     const outcome = gateway.proposeForwarded(asTerm(5), encodeCommand(command));
-    proposals[0]?.({ kind: 'refused', reason });
+    proposals[0]({ kind: 'refused', reason });
     expect(await outcome).toMatchObject({ kind: 'refused', code });
+  });
+
+  it('does not wait at the gate of a node that does not lead', async () => {
+    const { gateway } = makeGateway();
+    gateway.throttle.allow('sessions', 0);
+    const bytes = encodeCommand({ kind: 'openSession', ttlMs: 9000 });
+    expect(await gateway.proposeForwarded(asTerm(5), bytes)).toMatchObject({ code: 'NOT_LEADER' });
   });
 });
 
@@ -721,14 +728,18 @@ describe('a write that fills a round beside another database', () => {
     return made;
   }
 
-  it('stops counting at its deadline', async () => {
+  it('counts beyond its deadline, for as long as the Raft node has it', async () => {
     const { clock, gateway, proposals, write } = leadBesideNeighbor();
     const deadline = asMonotonicMs(clock.monotonic() + 100);
     const failed = gateway.write(large, { deadline }).catch((error: unknown) => error);
     await clock.advance(200);
     expect(await failed).toMatchObject({ code: 'OUTCOME_UNKNOWN' });
     write();
-    expect(proposals).toHaveLength(2);
+    expect(proposals).toHaveLength(1);
+    await clock.run();
+    proposals[0]({ kind: 'lost' });
+    write();
+    expect(proposals).toHaveLength(3);
   });
 
   it.each<ProposalOutcome<Applied>>([
@@ -751,6 +762,18 @@ describe('a write that fills a round beside another database', () => {
     await clock.run();
     expect(proposals).toHaveLength(2);
   });
+});
+
+it('a write that has waited for an election passes the gate', async () => {
+  const { clock, gateway, leadership, proposals } = makeGateway();
+  leadership.leader = undefined;
+  gateway.throttle.allow('sessions', 0);
+  void gateway.write({ kind: 'openSession', ttlMs: 9000 }, { deadline: asMonotonicMs(9000) });
+  leadership.role = 'leader';
+  await clock.advance(100);
+  expect(proposals).toHaveLength(0);
+  gateway.throttle.allow('sessions', Infinity);
+  expect(proposals).toHaveLength(1);
 });
 
 it('a leader that steps down forwards its waiting writes', async () => {

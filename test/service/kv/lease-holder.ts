@@ -120,7 +120,6 @@ export class LeaseHolder {
 
   #node(): GatewayNode {
     return {
-      propose: unexpected,
       commandsAhead: unexpected,
       proposeIn: unexpected,
       tryReadTicket: () => undefined,

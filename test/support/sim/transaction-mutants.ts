@@ -4,7 +4,7 @@ import type { SimMutant } from './apply-mutant.ts';
 const booked = { bookings: true, seedsMax: 200 } as const;
 const ignoresUnapplied = {
   ...booked,
-  file: 'service/kv/resolver',
+  file: 'service/kv/range-checker',
   find: `this.#isInDoubt(commit.command.database, ranges)`,
   replace: `false`,
   foundAs: 'A-1',

@@ -1,53 +1,35 @@
 /**
- * The last step before the log for every client command. It decides range checks, because apply cannot scan (A-3).
+ * Decides range checks on the leader, because apply cannot scan (A-3). No later stage may wait: the verdict would get old.
  *
  * A commit's ranges are scanned in a view, and tracked from then on. The commit is proposed with its verdict in a turn in
  * which no unapplied command may change a range. While in doubt it waits for a *round*: until the log is applied up to its
  * present end. If doubt remains, the next round holds back the database's later commands, and so ends the doubt (A-5).
  */
 import { limits } from '../../api/index.ts';
-import type { DatabaseNumber, Term } from '../../base/brand.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { DatabaseNumber } from '../../base/brand.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { ProposalOutcome, RaftNode } from '../../raft/index.ts';
-import { encodeCommand, hasRangeChecks, isCountCheck } from '../../storage/index.ts';
-import type { Applied, AtomicCommand, ClientCommand, TrackedRange } from '../../storage/index.ts';
-import type { KvReads, Rivalry } from '../ports/gateway.ts';
-import { EarlyCommits } from './early-commits.ts';
-import { TransactionPriorities, type PriorityEvents } from './transaction-priorities.ts';
+import type { RaftNode } from '../../raft/index.ts';
+import { hasRangeChecks, isCountCheck } from '../../storage/index.ts';
+import type { Applied, AtomicCommand, TrackedRange } from '../../storage/index.ts';
+import type { KvReads } from '../ports/gateway.ts';
+import type { Next, Proposal, Stage } from './proposal.ts';
 import { databaseOf } from './write-costs.ts';
 
-type Settle = (outcome: ProposalOutcome<Applied>) => void;
-
-/** A peer's command as it was sent, and the only term in which it may be appended. */
-type Forwarded = { readonly term: Term; readonly bytes: Uint8Array };
-
-type ResolverDeps = {
-  readonly clock: Clock;
+export type RangeCheckerDeps = {
   readonly logger: Logger;
   readonly state: Pick<KvReads, 'appliedIndex' | 'view' | 'trackedRanges'>;
   readonly node: () => Pick<
     RaftNode<Applied>,
-    | 'propose'
-    | 'proposeIn'
-    | 'commandsAhead'
-    | 'logEnd'
-    | 'leadership'
-    | 'isDiverged'
-    | 'tryReadTicket'
-    | 'requestRead'
+    'commandsAhead' | 'logEnd' | 'leadership' | 'isDiverged' | 'tryReadTicket' | 'requestRead'
   >;
 };
 
 /** A commit that awaits its verdict. */
 type Commit = {
   readonly command: AtomicCommand;
-  readonly term: Term;
-  readonly settle: Settle;
-  readonly user: string | undefined;
-  readonly events: PriorityEvents | undefined;
+  readonly proposal: Proposal;
   readonly rangeCount: number;
   /** By the position of the check. */
   readonly ranges: Map<number, TrackedRange>;
@@ -60,73 +42,33 @@ type Round = {
   /** The oldest first. */
   readonly commits: Commit[];
   /** If the round holds back commands: their proposals, in order. The limits on writes in flight bound them. */
-  readonly held: (() => void)[] | undefined;
+  readonly held: Proposal[] | undefined;
 };
 
-export class Resolver {
-  readonly #deps: ResolverDeps;
+export class RangeChecker implements Stage {
+  readonly #deps: RangeCheckerDeps;
+  readonly #next: Next;
   readonly #commits = new Set<Commit>();
   readonly #rangeCounts = new FairShare(limits.undecidedRangesMax);
   /** By database. */
   readonly #rounds = new Map<number, Round>();
-  readonly #priorities: TransactionPriorities;
-  readonly #early: EarlyCommits;
 
-  constructor(deps: ResolverDeps) {
+  constructor(deps: RangeCheckerDeps, next: Next) {
     this.#deps = deps;
-    this.#priorities = new TransactionPriorities(deps);
-    this.#early = new EarlyCommits(deps.clock);
+    this.#next = next;
   }
 
-  /** Like `RaftNode.propose`. A database's commands keep their order, but may overtake a commit with checks or predecessors. */
-  propose(
-    command: ClientCommand,
-    settle: Settle,
-    forwarded: Forwarded | undefined,
-    user: string | undefined,
-    rivalry?: Rivalry,
-  ): void {
-    if (command.kind !== 'atomic' || this.#deps.node().leadership().role !== 'leader')
-      return this.#propose(command, settle, forwarded, user);
-    const proposeNow = (events?: PriorityEvents): void => {
-      const report: Settle = (outcome) => {
-        settle(outcome);
-        const result = outcome.kind === 'committed' ? outcome.result.result : undefined;
-        events?.onSettled?.(result?.kind === 'conflict' && result.failedChecks.length > 0);
-      };
-      this.#propose(command, events?.onSettled ? report : settle, forwarded, user, events);
-    };
-    this.#early.enter(command, () =>
-      rivalry ? this.#priorities.enter(command, user, rivalry, proposeNow) : proposeNow(),
-    );
+  get isEmpty(): boolean {
+    return this.#commits.size === 0 && this.#rounds.size === 0;
   }
 
-  #propose(
-    command: ClientCommand,
-    settle: Settle,
-    forwarded: Forwarded | undefined,
-    user: string | undefined,
-    events?: PriorityEvents,
-  ): void {
-    const node = this.#deps.node();
-    if (command.kind === 'atomic' && hasRangeChecks(command)) {
-      this.#begin({
-        command,
-        term: forwarded?.term ?? node.leadership().term,
-        settle,
-        user,
-        events,
-      });
-      return;
-    }
+  /** A database's commands keep their order, but may overtake a commit with range checks. */
+  enter(proposal: Proposal): void {
+    const { command } = proposal;
+    if (command.kind === 'atomic' && hasRangeChecks(command)) return this.#begin(command, proposal);
     const held = this.#rounds.size === 0 ? undefined : this.#rounds.get(databaseOf(command))?.held;
-    if (held !== undefined) {
-      held.push(() => this.#propose(command, settle, forwarded, user, events));
-      return;
-    }
-    if (forwarded === undefined) node.propose(encodeCommand(command), settle);
-    else node.proposeIn(forwarded.term, forwarded.bytes, settle);
-    events?.onOrdered?.();
+    if (held === undefined) this.#next.enter(proposal);
+    else held.push(proposal);
   }
 
   onApplied(): void {
@@ -137,21 +79,14 @@ export class Resolver {
 
   /** Leaves nothing waiting: proposes the held commands, and refuses the undecided commits, which are then sent again. */
   flush(): void {
-    this.#early.flush();
-    this.#priorities.flush();
     const held = [...this.#rounds.values()].flatMap((round) => round.held ?? []);
     this.#rounds.clear();
-    for (const propose of held) propose();
+    for (const proposal of held) this.enter(proposal);
     for (const commit of this.#commits) this.#refuse(commit, 'notLeader');
   }
 
-  #begin({
-    command,
-    term,
-    settle,
-    user,
-    events,
-  }: Omit<Commit, 'rangeCount' | 'ranges' | 'hasWaitedWholeRound'>): void {
+  #begin(command: AtomicCommand, proposal: Proposal): void {
+    const { user, settle } = proposal;
     let rangeCount = 0;
     for (const { range } of command.checks) {
       if (range === undefined) continue;
@@ -165,10 +100,7 @@ export class Resolver {
     }
     const commit: Commit = {
       command,
-      term,
-      settle,
-      user,
-      events,
+      proposal,
       rangeCount,
       ranges: new Map(),
       hasWaitedWholeRound: false,
@@ -206,7 +138,7 @@ export class Resolver {
     for (const [position, { range }] of command.checks.entries())
       if (range !== undefined)
         ranges.set(position, state.trackedRanges().add(command.database, range));
-    const view = state.view(commit.user);
+    const view = state.view(commit.proposal.user);
     try {
       for (const range of ranges.values()) if (this.#commits.has(commit)) await range.scan(view);
     } finally {
@@ -221,7 +153,7 @@ export class Resolver {
     const hasFailed = ranges.some(({ passesUntil }) => passesUntil === 0);
     if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) {
       // A commit that has got priority holds back its rivals, so it does not wait: its next attempt will pass.
-      if (commit.events?.onSettled === undefined) return false;
+      if (commit.proposal.hasPriority !== true) return false;
       this.#decide(commit, () => 0);
       return true;
     }
@@ -239,15 +171,14 @@ export class Resolver {
 
   /** A failed verdict is proposed too, because only apply knows whether the commit is a repeat (A-4). */
   #decide(commit: Commit, verdictAt: (position: number) => number): void {
-    const { command, term, settle } = commit;
+    const { command, proposal } = commit;
     const checks = command.checks.map((check, position) =>
       check.range === undefined
         ? check
         : { ...check, range: { ...check.range, passesUntil: verdictAt(position) } },
     );
     this.#release(commit);
-    this.#deps.node().proposeIn(term, encodeCommand({ ...command, checks }), settle);
-    commit.events?.onOrdered?.();
+    this.#next.enter({ ...proposal, command: { ...command, checks }, bytes: undefined });
   }
 
   async #beginRound(database: DatabaseNumber, commits: Commit[]): Promise<void> {
@@ -269,7 +200,7 @@ export class Resolver {
       if (held !== undefined && commit === commits[0]) this.#decide(commit, () => 0);
       else waiting.push(commit);
     }
-    for (const propose of held ?? []) propose();
+    for (const proposal of held ?? []) this.enter(proposal);
     if (waiting.length > 0) void this.#beginRound(database, waiting);
   }
 
@@ -277,7 +208,7 @@ export class Resolver {
   #mayDecide(commit: Commit): boolean {
     const node = this.#deps.node();
     const { role, term } = node.leadership();
-    if (role !== 'leader' || term !== commit.term || node.isDiverged)
+    if (role !== 'leader' || term !== commit.proposal.term || node.isDiverged)
       this.#refuse(commit, 'notLeader');
     return this.#commits.has(commit);
   }
@@ -285,12 +216,12 @@ export class Resolver {
   #refuse(commit: Commit, reason: 'notLeader' | 'overloaded'): void {
     if (!this.#commits.has(commit)) return;
     this.#release(commit);
-    commit.settle({ kind: 'refused', reason });
+    commit.proposal.settle({ kind: 'refused', reason });
   }
 
   #release(commit: Commit): void {
     this.#commits.delete(commit);
-    this.#rangeCounts.add(commit.command.database, -commit.rangeCount, commit.user);
+    this.#rangeCounts.add(commit.command.database, -commit.rangeCount, commit.proposal.user);
     for (const range of commit.ranges.values()) this.#deps.state.trackedRanges().remove(range);
   }
 }
