@@ -8,6 +8,7 @@ import { backlogMutants } from './backlog-mutants.ts';
 import { backupMutants } from './backup-mutants.ts';
 import { copyMutants } from './copy-mutants.ts';
 import { counterMutants } from './counter-mutants.ts';
+import { intakeMutants } from './intake-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
 import { liveListMutants } from './live-list-mutants.ts';
 import { orderMutants } from './order-mutants.ts';
@@ -679,4 +680,5 @@ export const simMutants: readonly SimMutant[] = [
   ...groupMutants,
   ...indexMutants,
   ...transferMutants,
+  ...intakeMutants,
 ];
