@@ -3,6 +3,7 @@
 type ViewClass = new (memory: ArrayBufferLike, offset: number, length: number) => Uint8Array;
 type Pooled = {
   allocUnsafe(length: number): Uint8Array;
+  allocUnsafeSlow(length: number): Uint8Array;
   from(text: string, encoding: Encoding): Uint8Array;
   from(memory: ArrayBufferLike, offset: number, length: number): Printable;
   isBuffer(value: unknown): value is Printable;
@@ -19,6 +20,18 @@ const pooled = runtime.Buffer && 'copyBytesFrom' in runtime.Buffer ? runtime.Buf
 /** The caller must overwrite every byte. */
 export function allocate(length: number): Uint8Array {
   return pooled === undefined ? new Uint8Array(length) : pooled.allocUnsafe(length);
+}
+
+/**
+ * For bytes that live long, such as the request and the last message of a stream. Returns a copy if `bytes` is a part of a
+ * larger buffer: a few bytes from Node.js's pool would keep all of its 64 KiB alive.
+ */
+export function owned(bytes: Uint8Array): Uint8Array {
+  const { length } = bytes;
+  if (bytes.buffer.byteLength <= length + length / 8) return bytes;
+  const copy = pooled?.allocUnsafeSlow(length) ?? new Uint8Array(length);
+  copy.set(bytes);
+  return copy;
 }
 
 /** Makes a view at a fifth of the cost of `subarray`. */

@@ -9,6 +9,13 @@ export function copyOf(bytes: Uint8Array): Buffer {
   return copy;
 }
 
+/** Like `copyOf`, for a copy that lives long: see `owned`. */
+export function ownCopyOf(bytes: Uint8Array): Buffer {
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  if (bytes.length > 0) copy.set(bytes);
+  return copy;
+}
+
 type ViewClass = new (memory: ArrayBufferLike, offset: number, length: number) => Buffer;
 
 /** The constructor that typed array methods use for views of a Buffer (ECMAScript, TypedArraySpeciesCreate). */

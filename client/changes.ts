@@ -1,4 +1,5 @@
 /** Implements `Kv.changes`. */
+import { owned } from '../base/byte-arrays.ts';
 import { readChanges } from './change-events.ts';
 import type { Calls } from './internal/calls.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
@@ -13,12 +14,13 @@ export function changesOf<T>(
   { since, rangeDeletes = false, signal, timeoutMs = Infinity }: KvChangesOptions,
 ): AsyncIterableIterator<KvChangesEvent<T>, void> {
   const { start, end } = rangeOf(selector);
+  const range = { start: owned(start), end: owned(end) };
   const options = {
     timeoutMs,
     rangeDeletes,
-    ...(since !== undefined && { since: stampBytes(since) }),
+    ...(since !== undefined && { since: owned(stampBytes(since)) }),
   };
   return longLivedStream(calls, signal, (abortSignal) =>
-    readChanges<T>(calls, { start, end }, { ...options, signal: abortSignal }),
+    readChanges<T>(calls, range, { ...options, signal: abortSignal }),
   );
 }

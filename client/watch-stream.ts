@@ -1,3 +1,4 @@
+import { owned } from '../base/byte-arrays.ts';
 import { livePageEntriesMax } from '../api/limits.ts';
 import type { Calls } from './internal/calls.ts';
 import { toEntry, toListed, toReadVersionstamp } from './internal/entries.ts';
@@ -48,7 +49,14 @@ export function watchListStream<T>(
   checkPositive('Limit', limit);
   if ((limit ?? 0) > livePageEntriesMax)
     throw new TypeError(`Too many entries in a live list (max ${livePageEntriesMax})`);
-  const query = { start, end, limit, reverse: reverse === true, withExpiry, withPrimaryKey };
+  const query = {
+    start: owned(start),
+    end: owned(end),
+    limit,
+    reverse: reverse === true,
+    withExpiry,
+    withPrimaryKey,
+  };
   const shown = shownOf(options);
   const toItem = (entry: ClientEntry): KvEntry<T> => toEntry<T>(calls.codec, entry);
   return readableOf(calls, signal, async function* (ended) {

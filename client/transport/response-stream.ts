@@ -1,4 +1,5 @@
 /** Buffers the response messages of one call for an async reader; see `StreamReadOptions`. */
+import { ownCopyOf } from '../../base/bytes.ts';
 import type { CallEnd, CallHandler, RequestStream } from '../../net/index.ts';
 import { toCallError } from '../core/call-failures.ts';
 import type { KvorumCallError } from '../core/errors.ts';
@@ -26,7 +27,7 @@ export class ResponseStream implements CallHandler {
     if (this.#isNewest === undefined) this.#call?.hold(true);
     else if (this.#isNewest(message)) this.#messages.length = 0;
     else if (this.#messages.length > 0) return;
-    this.#messages.push(Buffer.from(message));
+    this.#messages.push(ownCopyOf(message));
     this.#wake?.();
   }
 

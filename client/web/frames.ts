@@ -1,5 +1,5 @@
 /** Reads and writes the bodies of gRPC-Web. A frame has a flag byte, a length of 4 bytes, and a message or the status. */
-import { bytesOfBase64, concatBytes, decodeUtf8 } from '../../base/byte-arrays.ts';
+import { bytesOfBase64, concatBytes, decodeUtf8, owned } from '../../base/byte-arrays.ts';
 import type { CallEnd } from '../../base/call-end.ts';
 import type { OnBytes } from '../core/link-pace.ts';
 
@@ -32,7 +32,7 @@ export async function* readFrames(
       length += value.length;
       onBytes?.(true);
     }
-    const bytes = chunks.length > 1 ? concatBytes(chunks) : rest;
+    const bytes = chunks.length > 1 ? owned(concatBytes(chunks)) : rest;
     rest = bytes.subarray(count);
     return bytes.subarray(0, count);
   };

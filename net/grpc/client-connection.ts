@@ -9,6 +9,7 @@
 import { connect, type LookupFunction, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
+import { owned } from '../../base/byte-arrays.ts';
 import { codeOf } from '../../base/errors.ts';
 import { InFlight } from '../../base/in-flight.ts';
 import { HeaderBlockReader } from '../http2/header-block.ts';
@@ -410,7 +411,7 @@ export class Connection {
       scheme: this.#endpoint.tls === undefined ? 'http' : 'https',
       fields: this.#fields,
     });
-    this.#requestHeaders.set(path, headers);
+    this.#requestHeaders.set(path, owned(headers));
     return headers;
   }
 

@@ -186,7 +186,8 @@ export class FrameWriter {
   #reserve(size: number): number {
     const at = this.#length;
     if (at + size > this.#bytes.length) {
-      const grown = Buffer.allocUnsafe(
+      // Unpooled, because the connection keeps this buffer.
+      const grown = Buffer.allocUnsafeSlow(
         Math.max(this.#bytes.length * 2, at + size, writerBytesAtStart),
       );
       grown.set(this.#bytes.subarray(0, at));

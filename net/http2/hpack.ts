@@ -3,7 +3,7 @@
  * client advertises a table size of 0, so it can cache decoded blocks by their bytes. We encode only literals without
  * indexing.
  */
-import { areEqual, copyOf } from '../../base/bytes.ts';
+import { areEqual, ownCopyOf } from '../../base/bytes.ts';
 import { PeerProtocolError } from '../socket/errors.ts';
 import { errorCode } from './frames.ts';
 import { decodeHuffman } from './huffman.ts';
@@ -75,7 +75,7 @@ export class HeaderDecoder {
     for (const cached of this.#cache) if (areEqual(cached.block, block)) return cached.headers;
     const headers = decodeBlock(block);
     if (this.#cache.length >= cachedBlocksMax) this.#cache = [];
-    this.#cache.push({ block: copyOf(block), headers });
+    this.#cache.push({ block: ownCopyOf(block), headers });
     return headers;
   }
 }

@@ -3,7 +3,7 @@
  * method usually have identical blocks. `host` is not compared with `:authority` (§8.3.1): no response depends on
  * either.
  */
-import { areEqual } from '../../base/bytes.ts';
+import { areEqual, ownCopyOf } from '../../base/bytes.ts';
 import { FieldDecoder, type FieldSink } from './field-decoder.ts';
 
 /** The fields that the server uses. Immutable, and shared between calls. */
@@ -78,7 +78,7 @@ export class RequestHeadDecoder {
     } else if (block.length <= cachedBytesMax) {
       const bytes = this.#cache.reduce((sum, cached) => sum + cached.block.length, block.length);
       if (this.#cache.length >= cachedHeadsMax || bytes > cachedBytesMax) this.#cache = [];
-      this.#cache.push({ block: Buffer.from(block), head });
+      this.#cache.push({ block: ownCopyOf(block), head });
     }
     return head;
   }

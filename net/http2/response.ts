@@ -1,4 +1,5 @@
 /** Encodes the header blocks of responses. */
+import { owned } from '../../base/byte-arrays.ts';
 import type { ResponseHead } from '../socket/exchange.ts';
 import { encodeFields, type Field } from './hpack.ts';
 
@@ -92,7 +93,7 @@ export class ResponseHeadEncoder {
 function makeCachedHead({ status, contentType }: ResponseHead): CachedHead {
   const fields: Field[] = [[':status', String(status)]];
   if (contentType !== undefined) fields.push(['content-type', contentType]);
-  return { status, contentType, block: encodeFields(fields), byLength: new Map() };
+  return { status, contentType, block: owned(encodeFields(fields)), byLength: new Map() };
 }
 
 function trailerFields(failure: CallFailure): Field[] {

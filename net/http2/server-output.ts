@@ -6,6 +6,8 @@
  * is high.
  */
 import type { Socket } from 'node:net';
+import { ownCopyOf } from '../../base/bytes.ts';
+import { owned } from '../../base/byte-arrays.ts';
 import {
   errorCode,
   frameBytesMax,
@@ -125,7 +127,7 @@ export class ServerOutput {
       this.#messageInFrames(stream, message, onSent);
       return;
     }
-    const bytes = Buffer.allocUnsafe(bodyBytes);
+    const bytes = Buffer.allocUnsafeSlow(bodyBytes);
     bytes.writeUInt8(0, 0);
     bytes.writeUInt32BE(message.length, 1);
     bytes.set(message, messagePrefixBytes);
@@ -141,7 +143,7 @@ export class ServerOutput {
       this.#writer.append(chunk);
       return;
     }
-    stream.unsent.push({ bytes: Buffer.from(chunk), onSent });
+    stream.unsent.push({ bytes: ownCopyOf(chunk), onSent });
     this.#sendUnsent(stream);
   }
 
@@ -276,7 +278,9 @@ export class ServerOutput {
     this.#batches.push({ ended: this.#ended, sent: this.#sent, sinceMs: this.#owner.nowMs });
     this.#ended = [];
     this.#sent = [];
-    this.#socket.write(this.#writer.take(), this.#onWritten);
+    const bytes = this.#writer.take();
+    // Behind a slow reader, many small writes may wait for long.
+    this.#socket.write(this.waitingBytes > 0 ? owned(bytes) : bytes, this.#onWritten);
   }
 
   /** True if `bytes` can be sent now, in one frame. */

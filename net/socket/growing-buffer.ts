@@ -30,7 +30,8 @@ export class GrowingBuffer {
   /** Grows to exactly `capacity`, unless it is that large. */
   reserve(capacity: number): void {
     if (capacity <= this.#buffer.length) return;
-    const grown = Buffer.allocUnsafe(capacity);
+    // Unpooled, because a watch or a long poll keeps its request's body.
+    const grown = Buffer.allocUnsafeSlow(capacity);
     this.#buffer.copy(grown, 0, 0, this.#length);
     this.#buffer = grown;
   }

@@ -1,4 +1,5 @@
 /** The messages of `KV.Changes`. */
+import { owned } from '../../base/byte-arrays.ts';
 import {
   logIndexOfVersionstamp,
   orderOfVersionstamp,
@@ -48,7 +49,8 @@ const encodedFrom = new WeakMap<
 /** Throws `InvalidRequestError`. */
 export function decodeChangesRequest(request: wire.ChangesRequest): ChangesCall {
   const { start, end } = decodeRange(request, { reverse: false, cursor: '' });
-  return { start, end, since: decodeSince(request.since), rangeDeletes: request.rangeDeletes };
+  const { since, rangeDeletes } = request;
+  return { start: owned(start), end: owned(end), since: decodeSince(since), rangeDeletes };
 }
 
 function decodeSince(since: Uint8Array): Since | undefined {
@@ -86,9 +88,8 @@ export function encodeChanges(
   const known = encodedFrom.get(first);
   if (known?.count === commits.length && known.upTo === upTo) return known.message;
   const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs: undefined });
-  const message = ChangesResponse.encode({
-    commits: { commits: commits.map(encodeCommit), ...readAt },
-  }).finish();
+  const response = { commits: { commits: commits.map(encodeCommit), ...readAt } };
+  const message = owned(ChangesResponse.encode(response).finish());
   encodedFrom.set(first, { count: commits.length, upTo, message });
   return message;
 }

@@ -1,4 +1,5 @@
 /** What surrounds every handler: the deadline, authorization, decoding and encoding, metrics and the audit log. */
+import { owned } from '../../base/byte-arrays.ts';
 import { asMonotonicMs, type MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { codeOf } from '../../base/errors.ts';
@@ -92,8 +93,8 @@ export class CallWrapper {
     if (route.streams === 'both')
       return { kind: 'stream', isLongLived: true, open: (call) => this.#duplex(route, call) };
     return route.isLongLived
-      ? { kind: 'single', handle: (call, bytes) => void this.#longLived(route, call, bytes) }
-      : { kind: 'single', handle: (call, bytes) => void this.#stream(route, call, bytes) };
+      ? { kind: 'single', handle: (call, bytes) => void this.#longLived(route, call, owned(bytes)) }
+      : { kind: 'single', handle: (call, bytes) => void this.#stream(route, call, owned(bytes)) };
   }
 
   /** Authorizes, handles and audits one unary request. The caller meters it, and sends the response. */

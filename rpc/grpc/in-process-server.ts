@@ -100,6 +100,8 @@ export class InProcessServer {
   }
 }
 
+const noBytes = Buffer.alloc(0);
+
 /** Fails at once, since the request may never complete. */
 function refusing(failure: CallFailure): MethodHandler {
   const open = (call: ServerCall): RequestSink => {
@@ -218,13 +220,17 @@ class InProcessCall implements ServerCall {
   }
 
   #single(handler: Extract<MethodHandler, { readonly kind: 'single' }>): RequestSink {
-    let request: Buffer = Buffer.alloc(0);
+    let request: Buffer = noBytes;
     return {
       onMessage: (message) => {
         request = message;
         return undefined;
       },
-      onEnd: () => handler.handle(this, request),
+      onEnd: () => {
+        handler.handle(this, request);
+        // A stream must not keep the request's pool alive.
+        request = noBytes;
+      },
     };
   }
 

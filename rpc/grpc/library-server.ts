@@ -386,6 +386,8 @@ class AdaptedCall implements ServerCall {
         else {
           this.#isHandling = true;
           handler.handle(this, request);
+          // A stream must not keep the request's pool alive.
+          request = undefined;
         }
       },
     };

@@ -2,6 +2,7 @@
  * One `Queue.Listen` call, paced by its client. Payloads are read only when they are sent, so a slow client costs just
  * its delivery handles.
  */
+import { owned } from '../../base/byte-arrays.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -128,7 +129,8 @@ export class ListenSession {
         const isQuiet = clock.monotonic() - sentAt >= limits.watchKeepAliveMs;
         const response = this.#next() ?? (isQuiet ? { keepAlive: {} } : undefined);
         if (response !== undefined) {
-          yield encodeResponse(queueMethods.Listen, response);
+          // An idle stream keeps its last message.
+          yield owned(encodeResponse(queueMethods.Listen, response));
           sentAt = clock.monotonic();
           this.#confirm(response);
         } else await this.#wait(sentAt + limits.watchKeepAliveMs);

@@ -2,6 +2,7 @@
  * One gRPC-Web call, whose response is a plain HTTP body. Each frame is a flag byte, a 4-byte length and
  * a payload. The last frame has the status, so the call needs neither HTTP/2 nor trailers.
  */
+import { owned } from '../../base/byte-arrays.ts';
 import type { CallFailure } from '../../net/index.ts';
 import { releasing } from '../kvconnect/releasing.ts';
 import type { PulledCall } from '../relay/pulled-call.ts';
@@ -65,7 +66,7 @@ export async function responseOf(
   call.closeOn(signal);
   async function* chunks(): AsyncGenerator<Uint8Array, void, undefined> {
     for (; next !== undefined; next = await call.take()) {
-      yield frame(0, next.bytes);
+      yield owned(frame(0, next.bytes));
       next.onSent?.();
       // An idle stream must not retain its last message.
       next = undefined;

@@ -1,4 +1,5 @@
 /** Turns an HTTP request into the request of a method. Throws `InvalidRequestError`. */
+import { owned } from '../../base/byte-arrays.ts';
 import { InvalidRequestError, kvMethods } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { bearerOf } from '../../service/index.ts';
@@ -99,7 +100,8 @@ export function* readMessage(
   const message = route.request(query, body, request);
   const key = header('idempotency-key');
   if (key === undefined || method.retry !== 'write') {
-    return { path: method.path, bytes: method.request.encode(message).finish() };
+    const bytes = method.request.encode(message).finish();
+    return { path: method.path, bytes: route.waitMsMax ? owned(bytes) : bytes };
   }
   requireValid(takesIdempotencyKey(route), 'This route does not take an Idempotency-Key.');
   const idempotencyKey = Buffer.from(key.replace(/^"(.*)"$/, '$1'), 'latin1');

@@ -1,5 +1,5 @@
 /** Writes the messages of a call as one JSON document, or as server-sent events. */
-import { hexOf } from '../../base/byte-arrays.ts';
+import { hexOf, owned } from '../../base/byte-arrays.ts';
 import type { HttpHead, HttpResponse } from '../http/http-port.ts';
 import { releasing } from '../kvconnect/releasing.ts';
 import { matches } from './conditions.ts';
@@ -60,6 +60,8 @@ export async function respondOnce({ route, call, head, pace }: Responding): Prom
   }
 }
 
+const reconnectSoonBytes = Buffer.from(reconnectSoon);
+
 /** Waits for the first message, so that a refusal has its status. Closes the call. */
 export async function respondWithEvents(
   { route, call, head, pace }: Responding,
@@ -78,7 +80,7 @@ export async function respondWithEvents(
   const keepAlive = isEventSource(head) ? progress : ':\n';
   async function* stream(): Chunks {
     let position = positionOf(head);
-    yield Buffer.from(reconnectSoon);
+    yield reconnectSoonBytes;
     for (; !(events instanceof Failure); events = await next()) {
       yield* chunksOf(writeEvents(route, events, keepAlive), pace);
       position = lastIdOf(events) ?? position;
@@ -136,6 +138,6 @@ async function* chunksOf(texts: Iterator<string>, pace: Pace, first?: Chunk): Ch
   if (chunk !== undefined) yield chunk.bytes;
   while (chunk?.isLast !== true) {
     chunk = await pace(takeChunk(texts));
-    yield chunk.bytes;
+    yield owned(chunk.bytes);
   }
 }

@@ -126,7 +126,8 @@ export function encodeWatchFrame(
   const sizes = found.map((each) => 2 + (each ? fieldBytes(foundBytes(each)) : 0));
   let total = 2;
   for (const size of sizes) total += fieldBytes(size);
-  const frame = Buffer.allocUnsafe(4 + total);
+  // Unpooled, because an idle watch keeps its last frame.
+  const frame = Buffer.allocUnsafeSlow(4 + total);
   frame.writeUInt32LE(total, 0);
   let at = writeTagged(frame, 4, watchStatus, 1);
   for (const [position, each] of found.entries()) {

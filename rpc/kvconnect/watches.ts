@@ -6,6 +6,7 @@
  * No state is sent before a read barrier. A reconnecting client does not say what it has seen and would pass an older
  * state to its program; after the barrier, this node has everything that any node can have sent.
  */
+import { owned } from '../../base/byte-arrays.ts';
 import type { Clock } from '../../base/clock.ts';
 import { within } from '../../base/waits.ts';
 import { LongLivedStream, pullMessages } from '../../service/index.ts';
@@ -48,7 +49,7 @@ export async function serveWatch(
   },
 ): Promise<HttpResponse> {
   const { body, signal, isRelayed = false, grant } = call;
-  const keys = decodeWatch(body);
+  const keys = decodeWatch(owned(body));
   for (const key of keys) requireSize(key, keyBytesMax);
   const options = {
     grant,

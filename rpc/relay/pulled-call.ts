@@ -1,4 +1,5 @@
 /** A call for a front end that has no `ServerCall` of its own, and takes the responses one by one. */
+import { owned } from '../../base/byte-arrays.ts';
 import { StoppingError } from '../../api/index.ts';
 import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
 import { errorOf, failureOf } from './failures.ts';
@@ -89,7 +90,8 @@ export class PulledCall implements ServerCall {
   }
 
   tryWrite(bytes: Uint8Array, onSent?: () => void): boolean {
-    if (!this.#hasEnded) this.#untaken.push({ bytes, onSent });
+    // The generators of an idle stream keep its last message.
+    if (!this.#hasEnded) this.#untaken.push({ bytes: onSent ? owned(bytes) : bytes, onSent });
     this.#wake?.();
     return true;
   }

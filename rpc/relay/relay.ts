@@ -2,6 +2,7 @@
  * Lets any node serve any database (Z-3). The node that a client calls, the entry, passes the call's bytes and headers to
  * a node of the owning group, whose handler authorizes, counts and audits it like one of its own.
  */
+import { owned } from '../../base/byte-arrays.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { RequestSink, ServerCall } from '../../net/index.ts';
@@ -47,7 +48,8 @@ export class Relay {
   route(path: string, call: ServerCall, find: FindDatabase, request?: Uint8Array): RequestSink {
     const method = this.#owner.methods.get(path);
     invariant(method !== undefined, 'a routed method was added');
-    const bytes = request && Buffer.from(request.buffer, request.byteOffset, request.length);
+    const kept = request && method.isLongLived ? owned(request) : request;
+    const bytes = kept && Buffer.from(kept.buffer, kept.byteOffset, kept.length);
     return new RoutedCall(method, call, find, this.#shared).start(bytes);
   }
 

@@ -1,4 +1,5 @@
 /** The main thread's part of each client port: it decides whose a call is, and runs the handler. */
+import { owned } from '../../base/byte-arrays.ts';
 import { administration, type Party } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
@@ -172,7 +173,7 @@ class ThreadExchange implements Exchange {
   readonly method: string;
   readonly target: string;
   readonly identity: HttpCallHead;
-  readonly body: Uint8Array;
+  body: Uint8Array;
   onCancelled: (() => void) | undefined = undefined;
   /** The thread reports the draining only after the response has begun. */
   onDraining: (() => void) | undefined = undefined;
@@ -209,6 +210,7 @@ class ThreadExchange implements Exchange {
   }
 
   begin(head: ResponseHead): void {
+    this.body = owned(this.body);
     this.#call.tryWrite(noBytes, () => undefined, onlyHead(head));
   }
 

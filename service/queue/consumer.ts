@@ -2,6 +2,7 @@
  * One queue consumer, on the node that it is connected to: the messages it holds, and its credit for more. It holds a
  * message until this node applies the end of that delivery, so any client on any node may settle it.
  */
+import { owned } from '../../base/byte-arrays.ts';
 import type { Slot } from '../../base/brand.ts';
 import type { Delivery, QueueChange } from '../../storage/index.ts';
 import { decodeDelivery } from '../../storage/index.ts';
@@ -172,7 +173,7 @@ export class QueueConsumer {
   }
 
   #hold({ key, attempts }: Delivery, bytes: Uint8Array): void {
-    this.#held.set(key, { attempts, bytes, isSettling: false });
+    this.#held.set(key, { attempts, bytes: owned(bytes), isSettling: false });
   }
 
   /** Returns false for a duplicate: a new leader may assign a message before it learns that this consumer holds it. */

@@ -2,6 +2,7 @@
  * Encodes commands and results as protos/storage.proto. The node that receives a request encodes it once, and the bytes
  * pass through the log unchanged. An undecodable command is never skipped: it stops the node (N-7).
  */
+import { owned } from '../../base/byte-arrays.ts';
 import { nameOf } from '../../base/enum.ts';
 import { isCount, asNodeId } from '../../base/brand.ts';
 import { assertNever, invariant } from '../../base/invariant.ts';
@@ -33,13 +34,13 @@ import type { Origin } from './model/origin.ts';
 import { isCaller } from './results/result-record.ts';
 import type { BlobOutcome, BlobResult } from './model/blob.ts';
 
-/** The caller owns the returned bytes. */
+/** The caller owns the returned bytes. They are unpooled, because the log keeps its latest entries in memory. */
 export function encodeCommand(command: Command): Uint8Array {
   const origin = command.origin === undefined ? undefined : encodeOrigin(command.origin);
   const message: wire.ICommand = { origin };
   if (command.kind === 'atomic') message[kindOfAtomic(command)] = encodeAtomic(command);
   else message[command.kind] = definitionOf(command.kind).encode(command);
-  return wire.Command.encode(message).finish();
+  return owned(wire.Command.encode(message).finish());
 }
 
 /** Each feature has its own command kind, so that a build without it stops instead of silently ignoring fields. */
@@ -160,7 +161,7 @@ const numberByRefusal = {
   replaced: wireRefusal.SESSION_REFUSAL_REPLACED,
 } as const satisfies Record<SessionRefusal, number>;
 
-/** The caller owns the returned bytes. */
+/** The caller owns the returned bytes. They are unpooled, because the log keeps its latest entries in memory. */
 export function encodeCommandResult(result: CommandResult): Uint8Array {
   return wire.Result.encode(resultToWire(result)).finish();
 }

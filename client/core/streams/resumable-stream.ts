@@ -1,4 +1,5 @@
 /** Failover for watches and change feeds: if a node fails, goes silent or is partitioned, the next one takes over. */
+import { owned } from '../../../base/byte-arrays.ts';
 import { Backoff } from '../../../base/backoff.ts';
 import { streamSilenceMsMax, watchKeepAliveMs } from '../../../api/limits.ts';
 import { pause } from '../../../base/clock.ts';
@@ -173,7 +174,7 @@ async function* messagesOf(
   try {
     const deadline = clock.monotonic() + firstMessageMs;
     if (channel.isConnected !== true) await requireConnection(channel, firstMessageMs, clock);
-    const resume = (): Uint8Array => request(token);
+    const resume = (): Uint8Array => owned(request(token));
     const timing = { deadline: Infinity, signal: end.signal, isNewest, resume, token };
     const messages = channel.stream(path, resume(), timing);
     const leftMs = Math.max(0, deadline - clock.monotonic());

@@ -28,7 +28,7 @@ import { PeerProtocolError } from '../../../api/index.ts';
 
 /** Length of a state hash. */
 const hashBytes = 8;
-/** Shorter buffers come from Node.js's pool. */
+/** A shorter message is cheap to copy. */
 const keptBytesMin = 4096;
 
 export type ExchangeContent =
