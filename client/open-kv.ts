@@ -24,6 +24,7 @@ import type {
 } from './target.ts';
 import type { KvUser } from './types.ts';
 import type { KvClient } from './core/client.ts';
+import { retry } from './core/attempt.ts';
 import { Connection } from './core/connection.ts';
 import { isUnavailable, notApplied, KvorumCallError } from './core/errors.ts';
 import { isUnlimited, OutageWarning } from './core/outage-warning.ts';
@@ -40,6 +41,7 @@ import { Spans } from './tracing/spans.ts';
 import { adopt, tracedKv } from './tracing/traced-kv.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
+import { fetchesOtherServer } from './transport/discovery.ts';
 import { findRoute } from './transport/url-route.ts';
 import { isBareRefusal, isNonGrpcServer } from './core/call-failures.ts';
 import { isWebEndpoint } from './transport/web-connection.ts';
@@ -234,7 +236,8 @@ function toCalls(opened: Opened, deps: ConnectDeps & Pick<CallsDeps, 'reopen'>):
 
 /**
  * Opens a URL for the preload. Resolves to undefined if it does not lead to a Kvorum database: the caller then leaves it
- * to Deno, which opens it or reports the failure in its own words.
+ * to Deno, which opens it or reports the failure in its own words. Only a response shows that, so this waits out an outage,
+ * unless the program has given a time limit. Deno's own client would leave the program without queues until its restart.
  */
 export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
   const { env, timeoutMs = timeoutMsDefault } = options;
@@ -252,34 +255,41 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
   const deps = newDeps({ timeoutMs, ...given, endpoints: [url] }, token);
   const { hold, tokens } = deps;
-  const wanted = {
-    urls,
-    named,
-    isDefault,
-    tls,
-    allowsAnyPath: true,
-    timeoutMs: timeoutMsDefault,
-    onSilence: onSilenceOf(deps),
+  const waits = given.timeoutMs === undefined || isUnlimited(given.timeoutMs);
+  const openMs = Math.min(timeoutMs, timeoutMsDefault);
+  const onSilence: RouteOptions['onSilence'] = (failure, beganAt) =>
+    deps.connection.warning?.onFailure(failure, { beganAt, timeoutMs: waits ? Infinity : 0 });
+  const wanted = { urls, named, isDefault, tls, allowsAnyPath: true, timeoutMs: openMs, onSilence };
+  let isHopeless = false;
+  const attempt = async (): Promise<Kv | undefined> => {
+    const route = await findRouteWith(tokens ?? fixedToken(token), wanted);
+    if (route.kind !== 'route') {
+      const isSilent = route.kind === 'silent' && !route.isFinal;
+      if (mayLeaveToDeno && (!isSilent || (await fetchesOtherServer(url, denoToken))))
+        return undefined;
+      isHopeless = !isSilent;
+      throw noRouteError(route, url);
+    }
+    const claims = {
+      timeoutMs,
+      ...settingsOf(env),
+      ...given,
+      ...(token !== undefined && { token }),
+    };
+    try {
+      const open: Open = (own) => followRoute(route, claims, { ...own, openMs });
+      return await openNow({ ...claims, endpoints: route.endpoints }, deps, open);
+    } catch (error) {
+      // A proxy may pass only the paths of KV Connect.
+      if (mayLeaveToDeno && isBareRefusal(error) && error.code === 'GRPC') return undefined;
+      throw error;
+    }
   };
-  const route = await hold.until(findRouteWith(tokens ?? fixedToken(token), wanted));
-  if (route.kind !== 'route') {
-    if (mayLeaveToDeno) return undefined;
-    throw noRouteError(route, url);
-  }
-  const claims = {
-    timeoutMs,
-    ...settingsOf(env),
-    ...given,
-    ...(token !== undefined && { token }),
+  const onFailure = (error: KvorumCallError, backoffMs: number): number => {
+    if (!waits || isHopeless || !isUnavailable(error)) throw error;
+    return backoffMs;
   };
-  try {
-    const open: Open = (own) => followRoute(route, claims, { ...own, openMs: timeoutMsDefault });
-    return await openNow({ ...claims, endpoints: route.endpoints }, deps, open);
-  } catch (error) {
-    // A proxy may pass only the paths of KV Connect.
-    if (mayLeaveToDeno && isBareRefusal(error) && error.code === 'GRPC') return undefined;
-    throw error;
-  }
+  return await hold.until(retry(new ClientClock(), { attempt, onFailure }));
 }
 
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */

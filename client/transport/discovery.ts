@@ -14,6 +14,8 @@ import { NotHttp2Error, openSession } from './web-session.ts';
 /** As in Deno. A server that has accepted the connection is there, however slow it is. */
 const responseMsMax = 30_000;
 const responseCharactersMax = 64 * 1024;
+const fetchMsMax = 3000;
+const exchangeBody = '{"supportedVersions":[1,2,3]}';
 
 export type Discovery =
   /** `dataPath` is relative to the URL, and absent if no token was sent. `database` is the one that the URL names. */
@@ -59,11 +61,9 @@ export async function discover(
     const headers = {
       ':method': 'POST',
       ':path': url.pathname + url.search,
-      'content-type': 'application/json',
-      'kvorum-identify': allowsAnyPath ? 'any-path' : '1',
-      ...(token !== undefined && { authorization: `Bearer ${token}` }),
+      ...fieldsOf(token, allowsAnyPath),
     };
-    const found = interpret(url, await request(session, headers, '{"supportedVersions":[1,2,3]}'));
+    const found = interpret(url, await request(session, headers, exchangeBody));
     const lacksToken = found.kind === 'other' && found.status === 401 && token === undefined;
     if (found.kind !== 'oldNode' && !lacksToken) return found;
     // Any server may send such a response, but this probe is Kvorum's.
@@ -83,6 +83,32 @@ export async function discover(
     timer.cancel();
     session?.destroy();
   }
+}
+
+/** Asks with `fetch`, because Deno reaches some servers only through `HTTPS_PROXY`, which `discover` ignores. */
+export async function fetchesOtherServer(url: string, token: string | undefined): Promise<boolean> {
+  try {
+    const response = await fetch(url, {
+      method: 'POST',
+      headers: fieldsOf(token, true),
+      body: exchangeBody,
+      redirect: 'manual',
+      signal: AbortSignal.timeout(fetchMsMax),
+    });
+    const { status } = response;
+    const { kind } = interpret(new URL(url), { status, text: await response.text() });
+    return kind === 'other' || kind === 'oldNode';
+  } catch {
+    return false;
+  }
+}
+
+function fieldsOf(token: string | undefined, allowsAnyPath: boolean): Record<string, string> {
+  return {
+    'content-type': 'application/json',
+    'kvorum-identify': allowsAnyPath ? 'any-path' : '1',
+    ...(token !== undefined && { authorization: `Bearer ${token}` }),
+  };
 }
 
 /** Rejects with `ConnectError`. */
@@ -115,7 +141,7 @@ function request(
 
 function interpret(url: URL, { status, text }: Response): Discovery {
   const reason = `${url.href} responded with status ${status}: ${text.slice(0, 512).trim()}`;
-  if (status >= 502 && status <= 504) return { kind: 'silent', reason, isFinal: false };
+  if (isPassing(status)) return { kind: 'silent', reason, isFinal: false };
   if (status !== 200) return { kind: 'other', reason, status };
   const metadata = parseJson(text);
   const dataPath = textAt(metadata, 'endpoints', '0', 'url');
@@ -133,6 +159,11 @@ function interpret(url: URL, { status, text }: Response): Discovery {
   return dataPath === undefined || databaseId === undefined || /^[0-]+$/.test(databaseId)
     ? anotherServer(url)
     : { kind: 'oldNode', databaseId };
+}
+
+/** A busy node, or a proxy that reaches no node, may send such a status. It does not show who serves the URL. */
+function isPassing(status: number): boolean {
+  return status === 408 || status === 429 || (status >= 500 && status !== 501 && status !== 505);
 }
 
 function anotherServer({ href }: URL): Discovery {
