@@ -1,5 +1,6 @@
 /** Defines Deno's API for KV and cron on a global `Deno`, in other runtimes. It has no `version`, because it is not Deno. */
 import { toObject } from '../../base/realms.ts';
+import { BadResource } from '../errors.ts';
 import type { Kv as ClientKv } from '../kv.ts';
 import { Kv } from './kv.ts';
 import { cron, KvU64, openKv } from './members.ts';
@@ -19,15 +20,35 @@ export function defineGlobal(): void {
   const members = { openKv, Kv, KvU64, cron };
   // Libraries that find a global `Deno` rely on these two.
   const defaults = { env, args: process.argv.slice(2) };
-  let current: unknown = extend(toObject(Reflect.get(globalThis, 'Deno')), defaults, members);
+  const before = toObject(Reflect.get(globalThis, 'Deno'));
+  let current: unknown = extend(before, defaults, { ...members, errors: errorsOf(before) });
   // A preload runs first, so a shim that the program assigns comes later.
   Object.defineProperty(globalThis, 'Deno', {
     get: () => current,
     set(shim: unknown) {
-      current = toObject(shim) === shim ? extend(shim, { ...members, ...defaults }) : shim;
+      current =
+        toObject(shim) === shim
+          ? extend(shim, { ...members, ...defaults }, { errors: errorsOf(shim) })
+          : shim;
     },
     configurable: true,
   });
+}
+
+/** Libraries ignore a `Deno.errors.BadResource` from a second `close`. A shim keeps its own class, which then matches ours too. */
+function errorsOf(shim: object): object {
+  const errors = toObject(Reflect.get(shim, 'errors'));
+  const theirs: unknown = Reflect.get(errors, 'BadResource');
+  if (typeof theirs === 'function' && theirs.prototype && !(new BadResource() instanceof theirs)) {
+    const matches = theirs[Symbol.hasInstance];
+    Reflect.defineProperty(theirs, Symbol.hasInstance, {
+      value(this: unknown, error: unknown): boolean {
+        return (this === theirs && error instanceof BadResource) || matches.call(this, error);
+      },
+      configurable: true,
+    });
+  }
+  return extend(errors, { BadResource });
 }
 
 /** Returns `target`, or an heir if `target` is frozen or a module's namespace. `defaults` replace no member. */

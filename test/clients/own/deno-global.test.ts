@@ -61,7 +61,7 @@ describe.each([
 ])('in %s', (_, runtime, flag) => {
   const preloaded = [...runtime, flag, 'kvorum/preload'];
 
-  test('the global has the members of the module, and env and args', async () => {
+  test('the global has the members of the module, and env, args and errors', async () => {
     const program = `import * as module from 'kvorum/deno-kv';
       const kv = await Deno.openKv();
       await kv.set(['bytes'], [Buffer.from('hi'), new Deno.KvU64(1n).value]);
@@ -72,7 +72,7 @@ describe.each([
         kv instanceof Deno.Kv, String((await kv.get(['bytes'])).value),
       ]));`;
     const names = ['openKv', 'Kv', 'KvU64', 'cron'];
-    const expected = [names, 6, ['argument'], 'set', false, '1', true, 'hi,1'];
+    const expected = [names, 7, ['argument'], 'set', false, '1', true, 'hi,1'];
     expect(JSON.parse(await run(preloaded, program))).toEqual(expected);
   });
 
@@ -86,6 +86,24 @@ describe.each([
       ]),
     );
     expect(outputs).toEqual(Array(4).fill('here own 1'));
+  });
+
+  test('a second close throws Deno.errors.BadResource, also with a shim', async () => {
+    const classes = 'class Own extends Error {} class Other extends Own {}';
+    const use = `const kv = await Deno.openKv(':memory:');
+      kv.close();
+      try { kv.close(); } catch (error) {
+        const { BadResource, NotFound } = Deno.errors;
+        console.log(error instanceof BadResource, error instanceof Other, new Error() instanceof BadResource, new Own() instanceof BadResource, NotFound === Other);
+      }`;
+    const shim = `globalThis.Deno = Object.freeze({ errors: Object.freeze({ BadResource: Own, NotFound: Other }) });`;
+    const outputs = await Promise.all([
+      run(preloaded, `${classes} ${use}`),
+      run(preloaded, `${classes} ${shim} ${use}`),
+      run(runtime, `${classes} ${shim} await import('kvorum/preload'); ${use}`),
+    ]);
+    const withShim = 'true false false true true';
+    expect(outputs).toEqual(['true false false false false', withShim, withShim]);
   });
 
   test.each(['{}', "{ version: { deno: '1.40.2' }, openKv() { throw 1; }, KvU64: class {} }"])(
