@@ -132,3 +132,8 @@ export function fingerprintOf(bytes: Uint8Array): number {
     hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x1_00_01_93);
   return (hash ^ (hash >>> 30)) & 0x3f_ff_ff_ff;
 }
+
+export function hasBytesAt(bytes: Uint8Array, part: Uint8Array, start: number): boolean {
+  for (let at = 0; at < part.length; at += 1) if (bytes[start + at] !== part[at]) return false;
+  return true;
+}

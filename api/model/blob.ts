@@ -9,7 +9,7 @@
  *
  * Changing a limit below changes the log format (N-6).
  */
-import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
+import { concatBytes, hasBytesAt } from '../../base/byte-arrays.ts';
 import { encodeKey } from './key-codec.ts';
 
 export const inlineBlob = {
@@ -37,19 +37,24 @@ export function isSmallBlob(bytes: number): boolean {
 /** Encoded on first use, so that a bundler can leave them out. */
 let chunkSuffixes: readonly Uint8Array[] | undefined;
 
+function suffixesOfChunks(): readonly Uint8Array[] {
+  return (chunkSuffixes ??= Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
+    encodeKey([inlineBlob.chunkPart, number]),
+  ));
+}
+
 /** Returns the encoded keys of all chunks that an inline blob under `key` may have. */
 export function inlineChunkKeys(key: Uint8Array): readonly Uint8Array[] {
-  chunkSuffixes ??= Array.from({ length: inlineBlob.chunksMax }, (_, number) =>
-    encodeKey([inlineBlob.chunkPart, number]),
-  );
-  return chunkSuffixes.map((suffix) => concatBytes([key, suffix]));
+  return suffixesOfChunks().map((suffix) => concatBytes([key, suffix]));
 }
 
 /** Returns true for a key that is followed by exactly its `inlineChunkKeys`. */
 export function areInlineBlobKeys(keys: readonly Uint8Array[]): boolean {
-  const [key, first] = keys;
+  const [key] = keys;
   if (keys.length !== 1 + inlineBlob.chunksMax || key === undefined) return false;
-  // Most other requests of this many keys end here.
-  if (first?.[key.length + 1] !== inlineBlob.chunkPart.charCodeAt(0)) return false;
-  return inlineChunkKeys(key).every((chunk, at) => compareBytes(chunk, keys[at + 1] ?? key) === 0);
+  return suffixesOfChunks().every((suffix, number) => {
+    const chunk = keys[number + 1];
+    if (chunk?.length !== key.length + suffix.length) return false;
+    return hasBytesAt(chunk, suffix, key.length) && hasBytesAt(chunk, key, 0);
+  });
 }

@@ -15,9 +15,9 @@ import {
 } from '../../api/model/index.ts';
 import { deserialize, tags } from '../../api/values/index.ts';
 import { isCount } from '../../base/brand.ts';
-import { compareBytes, hexOf } from '../../base/byte-arrays.ts';
+import { compareBytes, hasBytesAt, hexOf } from '../../base/byte-arrays.ts';
 import { toObject } from '../../base/realms.ts';
-import type { AtomicCommand } from '../../storage/index.ts';
+import { readInlineCommit, type AtomicCommand } from '../../storage/index.ts';
 
 /** Enough for a serializer that writes two-byte strings and doubles. */
 const headerBytesMax = 64;
@@ -41,6 +41,9 @@ export function requireWholeBlobs(
   commit: Commit,
   find: (key: Uint8Array) => Value | undefined,
 ): void {
+  // Saves every `setBlob` the general test below.
+  const inline = readInlineCommit(commit);
+  if (inline !== undefined && headerOf(inline.header)?.isBare === true) return;
   if (!commit.mutations.some(resemblesPart) || isOfImport(commit)) return;
   const parts = commit.mutations.filter((each) => isChunk(each) || headerOf(each)?.isBare === true);
   // Separate commits have different versionstamps, which a reader takes as damage.
@@ -81,7 +84,7 @@ function resemblesPart(mutation: Mutation): boolean {
 function isChunk(mutation: Mutation): boolean {
   if (mutation.kind !== 'set' || mutation.value.encoding !== 'bytes') return false;
   const { key } = mutation;
-  return key.length > chunkSuffixBytes && hasAt(key, chunkPart, key.length - chunkSuffixBytes);
+  return key.length > chunkSuffixBytes && hasBytesAt(key, chunkPart, key.length - chunkSuffixBytes);
 }
 
 function headerOf(mutation: Mutation): Header | undefined {
@@ -126,12 +129,7 @@ function areWhole(parts: readonly Mutation[]): boolean {
 function isOfImport({ checks, mutations }: Commit): boolean {
   const [check, last] = [checks.at(-1)?.key, mutations.at(-1)?.key];
   if (check === undefined || last === undefined) return false;
-  return compareBytes(check, last) === 0 && hasAt(last, markerPrefix, 0);
-}
-
-function hasAt(key: Uint8Array, part: Uint8Array, start: number): boolean {
-  for (let at = 0; at < part.length; at += 1) if (key[start + at] !== part[at]) return false;
-  return true;
+  return compareBytes(check, last) === 0 && hasBytesAt(last, markerPrefix, 0);
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {

@@ -19,7 +19,7 @@ export type InlineCommit = {
 export function readInlineCommit({
   mutations,
   areSeparate,
-}: AtomicCommand): InlineCommit | undefined {
+}: Pick<AtomicCommand, 'mutations' | 'areSeparate'>): InlineCommit | undefined {
   if (mutations.length !== 1 + inlineBlob.chunksMax || areSeparate === true) return undefined;
   const [header, ...rest] = mutations;
   if (header?.kind !== 'set' || header.value.encoding !== 'v8') return undefined;
