@@ -184,6 +184,12 @@ const table: readonly {
     bad: sample({ 'tsconfig.json': '{ "include": ["base"] }', 'other/a.ts': '' }),
     reason: 'is not covered',
   },
+  {
+    name: 'no condition lists kinds of mutations',
+    rule: rules.listedMutationKinds,
+    bad: sample({ 'client/a.ts': "const replaces = kind === 'set' || kind === 'delete';" }),
+    reason: 'use mutationTraits',
+  },
 ];
 
 describe('the tree', () => {

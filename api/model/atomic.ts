@@ -108,21 +108,38 @@ function byNumber<Kind extends string>(
 export function encodeMutation(mutation: Mutation): IMutation {
   const { key } = mutation;
   const kind = mutationNumberByKind[mutation.kind];
-  if (mutation.kind === 'delete') return { key, kind };
-  if (mutation.kind === 'deleteRange') return { key, kind, end: mutation.end };
-  if (mutation.kind === 'setExpiry') return addExpiry({ key, kind }, mutation.expiry);
-  if (mutation.kind === 'setBlob') {
-    const { blob, bytes: blobBytes, expiry } = mutation;
-    return addExpiry({ key, kind, blob, blobBytes }, expiry);
+  switch (mutation.kind) {
+    case 'set':
+    case 'setVersionstampedKey':
+    case 'increment':
+      return addExpiry({ key, kind, value: wireValueOf(mutation.value) }, mutation.expiry);
+    case 'delete':
+      return { key, kind };
+    case 'deleteRange':
+      return { key, kind, end: mutation.end };
+    case 'setExpiry':
+      return addExpiry({ key, kind }, mutation.expiry);
+    case 'setBlob':
+      return addExpiry(
+        { key, kind, blob: mutation.blob, blobBytes: mutation.bytes },
+        mutation.expiry,
+      );
+    case 'min':
+    case 'max':
+      return { key, kind, value: wireValueOf(mutation.value) };
+    case 'sum': {
+      const { value, min: sumMin, max: sumMax, clamp: sumClamp } = mutation;
+      return { key, kind, value: wireValueOf(value), sumMin, sumMax, sumClamp };
+    }
+    case 'boundedIncrement': {
+      const { value, min: sumMin, max: sumMax, expiry } = mutation;
+      return addExpiry({ key, kind, value: wireValueOf(value), sumMin, sumMax }, expiry);
+    }
   }
-  const { bytes: data, encoding } = mutation.value;
-  const value = { data, encoding: encodingNumber(encoding) };
-  const wire: IMutation =
-    'min' in mutation
-      ? { key, kind, value, sumMin: mutation.min, sumMax: mutation.max }
-      : { key, kind, value };
-  if (mutation.kind === 'sum') wire.sumClamp = mutation.clamp;
-  return 'expiry' in mutation ? addExpiry(wire, mutation.expiry) : wire;
+}
+
+function wireValueOf({ bytes, encoding }: Value): NonNullable<IMutation['value']> {
+  return { data: bytes, encoding: encodingNumber(encoding) };
 }
 
 function addExpiry(wire: IMutation, expiry: Expiry | undefined): IMutation {

@@ -7,6 +7,8 @@ type Traits = {
    * by the commit's versionstamp.
    */
   readonly target: 'key' | 'range' | 'newKey';
+  /** What becomes the entry's new value: the mutation's own `value`, a `number` computed from it, an uploaded `blob`, or `nothing`. */
+  readonly stores: 'value' | 'number' | 'blob' | 'nothing';
   /** True if the effect or the result depends on the stored entry. Otherwise the mutation replaces its target. */
   readonly readsOld: boolean;
   /**
@@ -14,20 +16,23 @@ type Traits = {
    * make the order matter even for equal mutations: the first one takes the last seat, and the second one fails.
    */
   readonly commutes: boolean;
+  /** True if the mutation may be one of a request's separate commits, which storage/kv/separate-commits.ts applies. */
+  readonly isSeparable: boolean;
 };
 
+// prettier-ignore
 export const mutationTraits = {
-  set: { target: 'key', readsOld: false, commutes: false },
-  setBlob: { target: 'key', readsOld: false, commutes: false },
-  setVersionstampedKey: { target: 'newKey', readsOld: false, commutes: false },
-  delete: { target: 'key', readsOld: false, commutes: false },
-  deleteRange: { target: 'range', readsOld: false, commutes: false },
-  setExpiry: { target: 'key', readsOld: true, commutes: false },
-  sum: { target: 'key', readsOld: true, commutes: true },
-  min: { target: 'key', readsOld: true, commutes: true },
-  max: { target: 'key', readsOld: true, commutes: true },
-  increment: { target: 'key', readsOld: true, commutes: true },
-  boundedIncrement: { target: 'key', readsOld: true, commutes: false },
+  set: { target: 'key', stores: 'value', readsOld: false, commutes: false, isSeparable: true },
+  setBlob: { target: 'key', stores: 'blob', readsOld: false, commutes: false, isSeparable: false },
+  setVersionstampedKey: { target: 'newKey', stores: 'value', readsOld: false, commutes: false, isSeparable: false },
+  delete: { target: 'key', stores: 'nothing', readsOld: false, commutes: false, isSeparable: true },
+  deleteRange: { target: 'range', stores: 'nothing', readsOld: false, commutes: false, isSeparable: false },
+  setExpiry: { target: 'key', stores: 'nothing', readsOld: true, commutes: false, isSeparable: false },
+  sum: { target: 'key', stores: 'number', readsOld: true, commutes: true, isSeparable: false },
+  min: { target: 'key', stores: 'number', readsOld: true, commutes: true, isSeparable: false },
+  max: { target: 'key', stores: 'number', readsOld: true, commutes: true, isSeparable: false },
+  increment: { target: 'key', stores: 'number', readsOld: true, commutes: true, isSeparable: false },
+  boundedIncrement: { target: 'key', stores: 'number', readsOld: true, commutes: false, isSeparable: false },
 } as const satisfies Record<Mutation['kind'], Traits>;
 
 /** The kinds that have these traits, such as `KindWith<{ target: 'range' }>`. */

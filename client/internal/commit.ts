@@ -1,7 +1,14 @@
 /** Validates an atomic operation and encodes it. The checks run in the same order as in Deno's runtime. */
 import { atomicBytesMax, checksMax, mutationsMax, rangeDeletesMax } from '../../api/limits.ts';
 import { allocate } from '../../base/byte-arrays.ts';
-import type { Bounds, Expiry, KeyPart, Mutation, Value } from '../../api/model/index.ts';
+import {
+  hasTarget,
+  type Bounds,
+  type Expiry,
+  type KeyPart,
+  type Mutation,
+  type Value,
+} from '../../api/model/index.ts';
 import { isAbsent } from './arguments.ts';
 import {
   checkWrittenKey,
@@ -95,7 +102,7 @@ export function checkMutationCount(count: number): void {
 /** Like `encodeCommit` for a single mutation, which cannot exceed the limits of a whole commit. */
 export function encodeOnlyMutation(planned: PlannedMutation): Mutation {
   const mutation = encodeMutation(planned, targetOf(planned));
-  if (mutation.kind !== 'deleteRange') checkWrittenKey(mutation.key);
+  if (!hasTarget(mutation, 'range')) checkWrittenKey(mutation.key);
   if ('value' in mutation) checkValueSize(mutation.value);
   return mutation;
 }
@@ -138,33 +145,51 @@ function encodeMutation(mutation: PlannedMutation, { parts, isVersionstamped }: 
     return { kind: 'deleteRange', key: mutation.start, end: mutation.end };
   }
   const key = encodeParts(parts, invalidMutation);
-  if (mutation.type === 'delete') return { kind: 'delete', key };
-  if (mutation.type === 'setExpiry') {
-    const { expiry } = mutation;
-    return { kind: 'setExpiry', key, ...(expiry && { expiry }) };
+  switch (mutation.type) {
+    case 'set':
+    case 'increment': {
+      const kind = isVersionstamped ? 'setVersionstampedKey' : mutation.type;
+      const { expireIn, bounds } = mutation;
+      const value = copyOf(mutation.value);
+      if (bounds) {
+        const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
+        return { kind: 'boundedIncrement', key, value, ...bounds, ...expiring };
+      }
+      if (expireIn === undefined) return { kind, key, value };
+      return { kind, key, value, expiry: expiryIn(expireIn) };
+    }
+    case 'delete':
+      return { kind: 'delete', key };
+    case 'setExpiry': {
+      const { expiry } = mutation;
+      return { kind: 'setExpiry', key, ...(expiry && { expiry }) };
+    }
+    case 'setBlob': {
+      const { blob, bytes, expireIn } = mutation;
+      const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
+      return { kind: 'setBlob', key, blob, bytes, ...expiring };
+    }
+    case 'sum':
+      return {
+        kind: 'sum',
+        key,
+        value: copyOf(mutation.value),
+        min: noBytes,
+        max: noBytes,
+        clamp: false,
+      };
+    case 'min':
+    case 'max':
+      return { kind: mutation.type, key, value: copyOf(mutation.value) };
   }
-  if (mutation.type === 'setBlob') {
-    const { blob, bytes, expireIn } = mutation;
-    const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
-    return { kind: 'setBlob', key, blob, bytes, ...expiring };
-  }
-  const { bytes, encoding } = mutation.value;
-  // Copied, because the caller may modify its array before the request is sent.
+}
+
+/** The caller may modify its array before the request is sent. */
+function copyOf({ bytes, encoding }: Value): Value {
   const value: Value = { bytes: allocate(bytes.length), encoding };
   // `set` throws on a detached array.
   if (bytes.length > 0) value.bytes.set(bytes);
-  if (mutation.type === 'sum') {
-    return { kind: 'sum', key, value, min: noBytes, max: noBytes, clamp: false };
-  }
-  if (!('expireIn' in mutation)) return { kind: mutation.type, key, value };
-  const kind = isVersionstamped ? 'setVersionstampedKey' : mutation.type;
-  const { expireIn, bounds } = mutation;
-  if (bounds) {
-    const expiring = expireIn !== undefined && { expiry: expiryIn(expireIn) };
-    return { kind: 'boundedIncrement', key, value, ...bounds, ...expiring };
-  }
-  if (expireIn === undefined) return { kind, key, value };
-  return { kind, key, value, expiry: expiryIn(expireIn) };
+  return value;
 }
 
 function expiryIn(expireIn: number): Expiry {

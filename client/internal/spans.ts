@@ -1,5 +1,5 @@
 /** Ranges of encoded keys, and which mutations may change them. */
-import type { Mutation } from '../../api/model/index.ts';
+import { hasTarget, type KindWith, type Mutation } from '../../api/model/index.ts';
 import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 import type { ClientCheck } from '../core/codec/kv-codec.ts';
 
@@ -7,8 +7,8 @@ import type { ClientCheck } from '../core/codec/kv-codec.ts';
 export type Span = { readonly start: Uint8Array; readonly end: Uint8Array };
 
 export type Change =
-  | Extract<Mutation, { kind: 'deleteRange' }>
-  | { readonly kind: Exclude<Mutation['kind'], 'deleteRange'>; readonly key: Uint8Array };
+  | Extract<Mutation, { kind: KindWith<{ target: 'range' }> }>
+  | { readonly kind: KindWith<{ target: 'key' | 'newKey' }>; readonly key: Uint8Array };
 
 /** The first byte of an encoded string. */
 const stringTag = 0x02;
@@ -35,9 +35,9 @@ export function spanOfName({ start, end }: Span): Span | undefined {
 
 /** Returns the keys that the mutation may change. */
 export function spanOfChange(change: Change): Span {
-  const { kind, key } = change;
-  if (kind === 'deleteRange') return { start: key, end: change.end };
-  if (kind !== 'setVersionstampedKey') return spanOfKey(key);
+  const { key } = change;
+  if (hasTarget(change, 'range')) return { start: key, end: change.end };
+  if (hasTarget(change, 'key')) return spanOfKey(key);
   // The last part is a string of hex digits, from "0" to below "g".
   return { start: followedBy(key, stringTag, 0x30), end: followedBy(key, stringTag, 0x67) };
 }
@@ -52,8 +52,8 @@ export function spanOfCheck({ key, range, count }: ClientCheck): Span {
 
 /** Returns true if the mutation may change a key of the span. */
 export function touches(mutation: Change, { start, end }: Span): boolean {
-  const { kind, key } = mutation;
-  if (kind !== 'deleteRange' && kind !== 'setVersionstampedKey')
+  const { key } = mutation;
+  if (hasTarget(mutation, 'key'))
     return compareBytes(key, end) < 0 && compareBytes(start, key) <= 0;
   const own = spanOfChange(mutation);
   return compareBytes(own.start, end) < 0 && compareBytes(start, own.end) < 0;

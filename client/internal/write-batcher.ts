@@ -5,7 +5,7 @@
 import { hexOf } from '../../base/byte-arrays.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
-import { formatVersionstamp, versionstampsUpTo } from '../../api/model/index.ts';
+import { formatVersionstamp, mutationTraits, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
 import type { AtomicOutcome } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
@@ -67,9 +67,9 @@ export class WriteBatcher {
 
   /** Returns undefined if the mutation must be committed on its own. With `onlyWaiting`, it joins no batch of other keys. */
   add(mutation: Mutation, onlyWaiting: boolean): BatchedWrite | undefined {
-    if (mutation.kind !== 'set' && mutation.kind !== 'delete') return undefined;
+    if (!mutationTraits[mutation.kind].isSeparable) return undefined;
     const { key } = mutation;
-    const bytes = key.length + (mutation.kind === 'set' ? mutation.value.bytes.length : 0);
+    const bytes = key.length + ('value' in mutation ? mutation.value.bytes.length : 0);
     const { order } = this.#calls;
     const last = order.lines.lastOn(key);
     let batch = last ? this.#unsent.get(last) : this.#open;

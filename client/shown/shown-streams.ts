@@ -1,5 +1,5 @@
 /** Makes a client's commits wait for those of its hooks' streams that they may change. */
-import { encodeKey, type Mutation } from '../../api/model/index.ts';
+import { encodeKey, hasTarget, type Mutation } from '../../api/model/index.ts';
 import { compareBytes } from '../../base/byte-arrays.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
 import { withIndexes } from '../indexes.ts';
@@ -100,7 +100,7 @@ function feeds(mutations: readonly Mutation[], span: Span, indexes: Indexes): bo
   if (name === undefined || mutations.length === 0) return false;
   // A commit cannot write under the name of an index.
   if (indexes === undefined)
-    return !mutations.some((each) => each.kind !== 'deleteRange' && touches(each, name));
+    return !mutations.some((each) => !hasTarget(each, 'range') && touches(each, name));
   const index = indexes.find((each) => compareBytes(encodeKey([each.name]), name.start) === 0);
   return index !== undefined && mutations.some((each) => touches(each, spanOfPrefix(index.prefix)));
 }

@@ -1,6 +1,6 @@
 /** One run of a transaction's callback: it performs and records the reads, and collects the writes. */
 import { checksMax, countedEntriesMax } from '../../api/limits.ts';
-import { encodeKey, formatVersionstamp } from '../../api/model/index.ts';
+import { encodeKey, formatVersionstamp, hasTarget } from '../../api/model/index.ts';
 import type { Mutation } from '../../api/model/index.ts';
 import { compareBytes } from '../../base/byte-arrays.ts';
 import type {
@@ -192,9 +192,7 @@ export class Attempt {
     const own = mutations.filter((mutation) =>
       index ? mayChangeIndex(mutation, index) : touches(mutation, span),
     );
-    const hasUnknownKeys = own.some(
-      ({ kind }) => index || kind === 'deleteRange' || kind === 'setVersionstampedKey',
-    );
+    const hasUnknownKeys = own.some((each) => index || !hasTarget(each, 'key'));
     // Each written key needs a check of its own.
     if (hasUnknownKeys || own.length > checksMax || this.#calls.olderNodes.lacks('viewsAndCounts'))
       return undefined;
@@ -264,7 +262,7 @@ export class Attempt {
   ): AsyncGenerator<ClientEntry, undefined> {
     const { start, end, reverse = false } = range;
     if (compareBytes(start, end) >= 0) return;
-    if (this.mutations.some((each) => each.kind === 'setVersionstampedKey' && touches(each, range)))
+    if (this.mutations.some((each) => hasTarget(each, 'newKey') && touches(each, range)))
       throw unreadable('list a range in which it has set a key with commitVersionstamp()');
     const own = await this.#overlayOf(range, range.keysOnly);
     const order: typeof compareBytes = reverse ? (a, b) => compareBytes(b, a) : compareBytes;
@@ -345,7 +343,7 @@ export class Attempt {
     // A commit cannot write under the name of an index, so a written name needs no request.
     const mayBeIndex =
       name !== undefined &&
-      !mutations.some((mutation) => mutation.kind !== 'deleteRange' && touches(mutation, name));
+      !mutations.some((mutation) => !hasTarget(mutation, 'range') && touches(mutation, name));
     return mayBeIndex ? await this.#findIndex(name.start) : undefined;
   }
 

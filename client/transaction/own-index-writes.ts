@@ -1,6 +1,12 @@
 /** How the mutations of a transaction change what it reads in an index. */
 import { readFields } from '../../api/indexed-fields/index.ts';
-import { encodeKey, lengthOfKeyParts, type Mutation, type Value } from '../../api/model/index.ts';
+import {
+  encodeKey,
+  hasTarget,
+  lengthOfKeyParts,
+  type Mutation,
+  type Value,
+} from '../../api/model/index.ts';
 import { compareBytes, concatBytes, hexOf } from '../../base/byte-arrays.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
 import type { IndexInfo } from '../core/index-calls.ts';
@@ -12,10 +18,10 @@ export function mayChangeIndex(
   mutation: Mutation,
   { prefix, depth, leadingParts = 0 }: IndexInfo,
 ): boolean {
-  const { kind, key } = mutation;
+  const { key } = mutation;
   if (!touches(mutation, spanOfPrefix(prefix))) return false;
-  if ((!depth && !leadingParts) || kind === 'deleteRange') return true;
-  const parts = decodeStoredKey(key).length + (kind === 'setVersionstampedKey' ? 1 : 0);
+  if ((!depth && !leadingParts) || hasTarget(mutation, 'range')) return true;
+  const parts = decodeStoredKey(key).length + (hasTarget(mutation, 'newKey') ? 1 : 0);
   const found = parts - decodeStoredKey(prefix).length;
   return depth ? found === depth : found > leadingParts;
 }
@@ -40,7 +46,7 @@ export class OwnIndexWrites {
       }
     }
     this.#unknown = mutations.flatMap((mutation) =>
-      mutation.kind === 'setVersionstampedKey' ? headsOf(index, mutation.key, mutation.value) : [],
+      hasTarget(mutation, 'newKey') ? headsOf(index, mutation.key, mutation.value) : [],
     );
   }
 

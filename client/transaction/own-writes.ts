@@ -1,10 +1,16 @@
 /** How the mutations of a transaction change what it reads (A-8). */
-import type { Expiry, Mutation } from '../../api/model/index.ts';
+import {
+  hasTarget,
+  mutationTraits,
+  type Expiry,
+  type Mutation,
+  type Value,
+} from '../../api/model/index.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
 import { spanOfKey, touches } from '../internal/spans.ts';
 import type { ValueCodec } from '../internal/values.ts';
-import { combine } from './own-counters.ts';
+import { combine, type Combining } from './own-counters.ts';
 
 /** Stands in for the versionstamp of the commit. It is not null, because programs take null for an absent key. */
 export const pendingVersionstamp = /* @__PURE__ */ new Uint8Array(10).fill(0xff);
@@ -19,7 +25,7 @@ export function unreadable(what: string): TypeError {
 }
 
 function isReplacing({ kind }: Mutation): boolean {
-  return kind === 'set' || kind === 'delete' || kind === 'deleteRange';
+  return !mutationTraits[kind].readsOld;
 }
 
 /** The mutations that a read must show. Later mutations of the transaction do not change it. */
@@ -34,12 +40,12 @@ export class OwnWrites {
     this.#codec = codec;
     this.#keysOnly = keysOnly;
     for (const mutation of mutations) {
-      const { kind, key } = mutation;
-      if (kind === 'deleteRange') {
+      const { key } = mutation;
+      if (hasTarget(mutation, 'range')) {
         this.#rangeDeletes.push(mutation);
         for (const written of this.#byKey.values())
           if (touches(mutation, spanOfKey(written.key))) written.history.push(mutation);
-      } else if (kind !== 'setVersionstampedKey') {
+      } else if (hasTarget(mutation, 'key')) {
         this.#byKey.set(hexOf(key), { key, history: [...this.#historyOf(key), mutation] });
       }
     }
@@ -66,30 +72,52 @@ export class OwnWrites {
       if (expireAtMs !== null && expireAtMs <= nowMs) return undefined;
       return withExpiry ? { ...entry, expireAtMs } : entry;
     };
+    const pending = (value: Value | undefined): ClientEntry => ({
+      key,
+      value,
+      versionstamp: pendingVersionstamp,
+    });
     const history = this.#historyOf(key);
     const replacedAt = history.findLastIndex(isReplacing);
     let entry = replacedAt < 0 && stored?.versionstamp ? stored : undefined;
     for (const mutation of history.slice(Math.max(0, replacedAt))) {
-      const { kind } = mutation;
-      if (kind === 'set') {
-        const { value, expiry } = mutation;
-        entry = expiring({ key, value, versionstamp: pendingVersionstamp }, expiry);
-      } else if (kind === 'setExpiry') entry &&= expiring(entry, mutation.expiry);
-      else if (kind !== 'setVersionstampedKey' && 'value' in mutation) {
-        const value = this.#keysOnly ? undefined : combine(this.#codec, mutation, entry?.value);
-        if (!this.#keysOnly && value === undefined)
-          throw unreadable(
-            `read a key after its own ${kind === 'boundedIncrement' ? 'increment' : kind} that does not fit the stored value`,
-          );
-        const changed = { key, value, versionstamp: pendingVersionstamp };
-        // Only an increment keeps the expiry, and it gives one only to a new key.
-        const keepsExpiry = entry && (kind === 'increment' || kind === 'boundedIncrement');
-        entry = keepsExpiry
-          ? { ...entry, ...changed }
-          : expiring(changed, 'expiry' in mutation ? mutation.expiry : undefined);
+      switch (mutation.kind) {
+        case 'set':
+          entry = expiring(pending(mutation.value), mutation.expiry);
+          break;
+        case 'delete':
+        case 'deleteRange':
+          entry = undefined;
+          break;
+        case 'setExpiry':
+          entry &&= expiring(entry, mutation.expiry);
+          break;
+        case 'sum':
+        case 'min':
+        case 'max':
+          entry = expiring(pending(this.#combine(mutation, entry)), undefined);
+          break;
+        case 'increment':
+        case 'boundedIncrement': {
+          // An increment keeps the expiry, and gives one only to a new key.
+          const changed = pending(this.#combine(mutation, entry));
+          entry = entry ? { ...entry, ...changed } : expiring(changed, mutation.expiry);
+          break;
+        }
+        case 'setBlob':
+        case 'setVersionstampedKey':
+          throw unreadable(`read a key after its own ${mutation.kind}`);
       }
     }
     return entry;
+  }
+
+  #combine(mutation: Combining, entry: ClientEntry | undefined): Value | undefined {
+    if (this.#keysOnly) return undefined;
+    const value = combine(this.#codec, mutation, entry?.value);
+    if (value !== undefined) return value;
+    const name = mutation.kind === 'boundedIncrement' ? 'increment' : mutation.kind;
+    throw unreadable(`read a key after its own ${name} that does not fit the stored value`);
   }
 
   #historyOf(key: Uint8Array): readonly Mutation[] {

@@ -73,16 +73,25 @@ function readMutation(fields: Fields, nowMs: number): AtomicStep {
   fields.allow(['type', ...mutationFields[kind]], kind);
   if (kind === 'deleteRange') return readRange(fields);
   const key = readKey(fields);
-  if (kind === 'delete') return { kind, key };
-  if (kind === 'sum' || kind === 'min' || kind === 'max') return readArithmetic(fields, kind, key);
-  const expiry = readExpiry(fields, nowMs);
-  if (kind === 'setExpiry') {
-    if (expiry !== undefined || fields.isNull('expireIn') || fields.isNull('expireAt')) {
+  switch (kind) {
+    case 'set':
+    case 'setVersionstampedKey': {
+      const expiry = readExpiry(fields, nowMs);
+      return { kind, key, ...readSetValue(fields), ...(expiry !== undefined && { expiry }) };
+    }
+    case 'delete':
+      return { kind, key };
+    case 'sum':
+    case 'min':
+    case 'max':
+      return readArithmetic(fields, kind, key);
+    case 'setExpiry': {
+      const expiry = readExpiry(fields, nowMs);
+      if (expiry === undefined && !fields.isNull('expireIn') && !fields.isNull('expireAt'))
+        fields.fail('expireAt', 'is missing; give it or expireIn, or null to clear the expiry');
       return { kind, key, expiry };
     }
-    fields.fail('expireAt', 'is missing; give it or expireIn, or null to clear the expiry');
   }
-  return { kind, key, ...readSetValue(fields), ...(expiry !== undefined && { expiry }) };
 }
 
 function readSetValue(fields: Fields): { readonly text: string; readonly type: ValueType } {

@@ -1,5 +1,11 @@
 /** Actions of the `kv` commands that write. Each returns an exit code, or throws on failure. */
-import { resolveSelector, type Check, type Expiry, type Mutation } from '../../api/model/index.ts';
+import {
+  mutationTraits,
+  resolveSelector,
+  type Check,
+  type Expiry,
+  type Mutation,
+} from '../../api/model/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { countOf, formatTime } from '../../base/format.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -161,7 +167,7 @@ export async function kvAtomic(
 }
 
 function isSet({ kind }: AtomicStep): boolean {
-  return kind === 'set' || kind === 'setVersionstampedKey';
+  return kind !== 'check' && mutationTraits[kind].stores === 'value';
 }
 
 async function commit(context: Context, steps: readonly AtomicStep[]): Promise<ExitCode> {
@@ -216,27 +222,32 @@ async function toMutation(
     return deletion;
   }
   const key = encode(step.key);
-  if (step.kind === 'delete') return { kind: 'delete', key };
-  if (step.kind === 'setExpiry') {
-    const { kind, expiry } = step;
-    return { kind, key, ...(expiry !== undefined && { expiry }) };
+  switch (step.kind) {
+    case 'set':
+    case 'setVersionstampedKey': {
+      const value = await readValue(step.text, step.type, context.io);
+      const { kind, expiry } = step;
+      return { kind, key, value, ...(expiry !== undefined && { expiry }) };
+    }
+    case 'delete':
+      return { kind: 'delete', key };
+    case 'setExpiry': {
+      const { kind, expiry } = step;
+      return { kind, key, ...(expiry !== undefined && { expiry }) };
+    }
+    case 'sum':
+      return {
+        kind: 'sum',
+        key,
+        value: encodeOperand(step.text, step.type),
+        min: toBound(step.min, step.type),
+        max: toBound(step.max, step.type),
+        clamp: step.clamp,
+      };
+    case 'min':
+    case 'max':
+      return { kind: step.kind, key, value: encodeOperand(step.text, 'u64') };
   }
-  if (step.kind === 'sum') {
-    return {
-      kind: 'sum',
-      key,
-      value: encodeOperand(step.text, step.type),
-      min: toBound(step.min, step.type),
-      max: toBound(step.max, step.type),
-      clamp: step.clamp,
-    };
-  }
-  if (step.kind === 'set' || step.kind === 'setVersionstampedKey') {
-    const value = await readValue(step.text, step.type, context.io);
-    const { kind, expiry } = step;
-    return { kind, key, value, ...(expiry !== undefined && { expiry }) };
-  }
-  return { kind: step.kind, key, value: encodeOperand(step.text, 'u64') };
 }
 
 function toRangeDeletion(range: PartsRange): Mutation {

@@ -6,8 +6,10 @@
 import {
   encodeKey,
   encodingNumber,
+  hasTarget,
   importedIndexMax,
   importMarkerPart,
+  mutationTraits,
   versionstampAt,
 } from '../../api/model/index.ts';
 import type { AtomicResult, Enqueue, Mutation, Value } from '../../api/model/index.ts';
@@ -203,7 +205,7 @@ function requireSeparable(
     'Separate commits need at least one mutation, and have no checks, enqueues, acknowledge or return_values.',
   );
   decodeEach('mutations', mutations, ({ kind }) =>
-    requireValid(kind === 'delete' || kind === 'set', 'A separate commit is a set or a delete.'),
+    requireValid(mutationTraits[kind].isSeparable, 'A separate commit is a set or a delete.'),
   );
 }
 
@@ -282,7 +284,7 @@ function requireTotalSize(
   for (const mutation of mutations) {
     total += mutation.key.length;
     if ('value' in mutation) total += mutation.value.bytes.length;
-    if (mutation.kind === 'deleteRange') {
+    if (hasTarget(mutation, 'range')) {
       total += mutation.end.length;
       rangeCount += 1;
     }

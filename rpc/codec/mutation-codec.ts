@@ -1,6 +1,6 @@
 /** Decodes and validates the mutations of `KV.Atomic`, with their keys and values. Throws `InvalidRequestError`. */
 import { encodingOf, validateKey, valuedKinds, valuelessKinds } from '../../api/model/index.ts';
-import type { Expiry, Mutation, Value } from '../../api/model/index.ts';
+import type { Bounds, Expiry, Mutation, Value } from '../../api/model/index.ts';
 import { isCount } from '../../base/brand.ts';
 import { describeUnknownMutation } from '../../base/pinned-messages.ts';
 import * as kvWire from '../../protos/gen/kv.ts';
@@ -20,18 +20,35 @@ export function decodeMutation(wire: kvWire.Mutation): Mutation {
   requireValid(!!wire.value, () => `Invalid mutation kind or arguments: ${known} needs a value.`);
   requireWrittenKey(key, limits.keyBytesMax);
   const value = decodeValue(wire.value);
-  if (known === 'set' || known === 'setVersionstampedKey' || known === 'increment') {
-    const expiry = decodeExpiry(wire);
-    return expiry === undefined ? { kind: known, key, value } : { kind: known, key, value, expiry };
+  switch (known) {
+    case 'set':
+    case 'setVersionstampedKey':
+    case 'increment': {
+      const expiry = decodeExpiry(wire);
+      return expiry === undefined
+        ? { kind: known, key, value }
+        : { kind: known, key, value, expiry };
+    }
+    case 'min':
+    case 'max':
+      return { kind: known, key, value };
+    case 'sum': {
+      const { min, max } = decodeBounds(wire);
+      return { kind: known, key, value, min, max, clamp: wire.sumClamp };
+    }
+    case 'boundedIncrement': {
+      const { min, max } = decodeBounds(wire);
+      requireValid(!wire.sumClamp, 'An increment cannot clamp its result.');
+      const expiry = decodeExpiry(wire);
+      return { kind: known, key, value, min, max, ...(expiry && { expiry }) };
+    }
   }
-  if (known === 'min' || known === 'max') return { kind: known, key, value };
-  const { sumMin: min, sumMax: max } = wire;
+}
+
+function decodeBounds({ sumMin: min, sumMax: max }: kvWire.Mutation): Bounds {
   requireValueSize(min);
   requireValueSize(max);
-  if (known === 'sum') return { kind: known, key, value, min, max, clamp: wire.sumClamp };
-  requireValid(!wire.sumClamp, 'An increment cannot clamp its result.');
-  const expiry = decodeExpiry(wire);
-  return { kind: known, key, value, min, max, ...(expiry && { expiry }) };
+  return { min, max };
 }
 
 /** A value is rejected rather than ignored: its sender expects it to be stored. */
@@ -39,17 +56,26 @@ function decodeValueless(key: Uint8Array, wire: kvWire.Mutation): Mutation {
   const kind = valuelessKinds[wire.kind];
   requireValid(kind !== undefined, () => describeUnknownMutation(wire.kind));
   requireValid(!wire.value, () => `Invalid mutation kind or arguments: ${kind} takes no value.`);
-  if (kind === 'deleteRange') return decodeDeleteRange(key, wire.end);
-  requireKey(key);
-  const expiry = decodeExpiry(wire);
-  if (kind !== 'setBlob') return { kind, key, ...(expiry && { expiry }) };
-  const blob = requireCount('blob', wire.blob);
-  const bytes = wire.blobBytes;
-  requireWithin(
-    bytes <= limits.blobBytesMax,
-    () => `The blob is too large: it has ${bytes} bytes, ${limits.blobBytesMax} are allowed.`,
-  );
-  return { kind, key, blob, bytes, ...(expiry && { expiry }) };
+  switch (kind) {
+    case 'deleteRange':
+      return decodeDeleteRange(key, wire.end);
+    case 'setExpiry': {
+      requireKey(key);
+      const expiry = decodeExpiry(wire);
+      return { kind, key, ...(expiry && { expiry }) };
+    }
+    case 'setBlob': {
+      requireKey(key);
+      const expiry = decodeExpiry(wire);
+      const blob = requireCount('blob', wire.blob);
+      const bytes = wire.blobBytes;
+      requireWithin(
+        bytes <= limits.blobBytesMax,
+        () => `The blob is too large: it has ${bytes} bytes, ${limits.blobBytesMax} are allowed.`,
+      );
+      return { kind, key, blob, bytes, ...(expiry && { expiry }) };
+    }
+  }
 }
 
 function decodeDeleteRange(key: Uint8Array, end: Uint8Array): Mutation {

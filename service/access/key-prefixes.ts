@@ -4,7 +4,12 @@
  */
 import { createHash } from 'node:crypto';
 import { PermissionDeniedError } from '../../api/index.ts';
-import { countKeyParts, encodeKey, mutationNumberByKind } from '../../api/model/index.ts';
+import {
+  countKeyParts,
+  encodeKey,
+  mutationNumberByKind,
+  mutationTraits,
+} from '../../api/model/index.ts';
 import type { IndexDefinition, Mutation } from '../../api/model/index.ts';
 import { bytesOfText, textOfBytes } from '../../storage/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
@@ -42,12 +47,15 @@ type Holder = {
     }
 );
 
+const blindNames = new Set(
+  Object.entries(mutationTraits).flatMap(([kind, { readsOld }]) => (readsOld ? [] : kind)),
+);
+
 /** The result or the failure of any other kind reveals something about the entry, so the token must be able to read it. */
 const blindKinds: ReadonlySet<string | number> = new Set(
-  (['set', 'setVersionstampedKey', 'setBlob', 'delete', 'deleteRange'] as const).flatMap((kind) => [
-    kind,
-    mutationNumberByKind[kind],
-  ]),
+  Object.entries(mutationNumberByKind).flatMap(([kind, number]) =>
+    blindNames.has(kind) ? [kind, number] : [],
+  ),
 );
 
 export class KeyPrefixes {

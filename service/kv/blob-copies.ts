@@ -9,6 +9,7 @@ import {
   inlineBlob,
   inlineChunkKeys,
   isSmallBlob,
+  mutationTraits,
   uploadedBlob,
   type Mutation,
   type Value,
@@ -88,8 +89,8 @@ function isChunk(mutation: Mutation): boolean {
 }
 
 function headerOf(mutation: Mutation): Header | undefined {
-  if (mutation.kind !== 'set' && mutation.kind !== 'setVersionstampedKey') return undefined;
-  return readHeader(mutation.value);
+  const storesValue = 'value' in mutation && mutationTraits[mutation.kind].stores === 'value';
+  return storesValue ? readHeader(mutation.value) : undefined;
 }
 
 function readHeader({ encoding, bytes: data }: Value): Header | undefined {

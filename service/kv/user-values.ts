@@ -5,7 +5,7 @@ import {
   limits,
   OverloadedError,
 } from '../../api/index.ts';
-import type { Mutation } from '../../api/model/index.ts';
+import { hasTarget, type Mutation } from '../../api/model/index.ts';
 import { check, PortableValues, Unreadable } from '../../api/values/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AtomicCommand } from '../../storage/index.ts';
@@ -51,7 +51,7 @@ function withPortableValues(command: AtomicCommand): AtomicCommand {
   const values = new PortableValues();
   let totalBytes = 0;
   const toPortable = (mutation: Mutation): Mutation => {
-    if (mutation.kind === 'setVersionstampedKey' && mutation.key.length > stampedKeyBytesMax)
+    if (hasTarget(mutation, 'newKey') && mutation.key.length > stampedKeyBytesMax)
       throw new LimitExceededError(
         `A key exceeds the key size limit: ${stampedKeyBytesMax} bytes are allowed before a versionstamp.`,
       );

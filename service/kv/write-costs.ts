@@ -13,10 +13,10 @@ export const writeCosts: Record<TaskName, Cost> = {
     Number(command.kind === 'atomic' && command.idempotency !== undefined),
   sessions: ({ kind }) => Number(kind === 'openSession'),
   queue_timers: (command) => (command.kind === 'atomic' ? (command.enqueues?.length ?? 0) : 0),
-  dropped_databases: (command) => sumOf(command, (each) => Number('value' in each)),
+  dropped_databases: (command) => sumOf(command, storedEntries),
   ranges: (command) =>
     sumOf(command, (each) =>
-      each.kind === 'deleteRange' ? keysPerRange : Number('value' in each),
+      mutationTraits[each.kind].target === 'range' ? keysPerRange : storedEntries(each),
     ),
   blobs: blobBytes,
   values: storedBytes,
@@ -32,6 +32,10 @@ export const writeCosts: Record<TaskName, Cost> = {
   directory: none,
   moves: none,
 };
+
+function storedEntries({ kind }: Mutation): number {
+  return Number(mutationTraits[kind].stores !== 'nothing');
+}
 
 function blobBytes(command: ClientCommand, clusterVersion: number): number {
   if (command.kind === 'writeBlob') return command.data.length;

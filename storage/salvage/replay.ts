@@ -1,4 +1,5 @@
 /** Applies the rest of the Raft log to a salvaged state, and adds the keys whose outcome the damage may have changed. */
+import { hasTarget, mutationTraits } from '../../api/model/index.ts';
 import type { Slot } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -71,7 +72,8 @@ function addDoubts(
     userDataPrefix(slot) + textOfBytes(first),
     userDataPrefix(slot) + textOfBytes(last),
   ];
-  const read = [...checks, ...mutations.filter(({ kind }) => kind !== 'set' && kind !== 'delete')];
+  // Any other mutation may depend on what is stored, if only on an upload.
+  const read = [...checks, ...mutations.filter(({ kind }) => !mutationTraits[kind].isSeparable)];
   const readsLoss =
     read.some(({ key }) => key.length > 0 && losses.overlaps(rangeOf(key))) ||
     decidingKinds.some((name) => losses.overlapsPrefix(prefixOf(name)));
@@ -80,7 +82,7 @@ function addDoubts(
   if (isDecidedByChecks && !readsLoss) return;
   for (const mutation of mutations) {
     const [first, last] = rangeOf(mutation.key, 'end' in mutation ? mutation.end : undefined);
-    losses.add([first, mutation.kind === 'setVersionstampedKey' ? `${last}\xff` : last]);
+    losses.add([first, hasTarget(mutation, 'newKey') ? `${last}\xff` : last]);
   }
   if (enqueues.length + acknowledgements.length > 0)
     losses.add([queuesPrefix(slot), `${queuesPrefix(slot)}\xff`]);

@@ -17,7 +17,15 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   base: [],
   'raft/core': ['base'],
   raft: ['raft/core', 'base'],
-  storage: ['storage/disk', 'storage/wal', 'storage/engine', 'storage/kv', 'base', 'raft'],
+  storage: [
+    'storage/disk',
+    'storage/wal',
+    'storage/engine',
+    'storage/kv',
+    'base',
+    'raft',
+    'api/model',
+  ],
   'storage/disk': ['storage', 'base'],
   'storage/wal': ['storage', 'storage/disk', 'raft', 'base'],
   'storage/engine': ['storage', 'storage/disk', 'base'],
@@ -615,6 +623,21 @@ export function outsideTsconfig(tree: Tree): readonly string[] {
     .filter((path) => !path.startsWith('tools/console/ui/'))
     .filter((path) => !include.some((entry) => path === entry || path.startsWith(`${entry}/`)))
     .map((path) => `${path} is not covered by include in tsconfig.json`);
+}
+
+const mutationKind = `'(?:set|setBlob|setExpiry|setVersionstampedKey|delete|deleteRange|sum|min|max|increment|boundedIncrement)'`;
+const listOfKinds = new RegExp(
+  String.raw`kind [!=]== ${mutationKind}\s+(?:\|\||&&)\s+[\w.?]*kind [!=]== ${mutationKind}|${mutationKind}\]\.includes\([\w.]*kind\)`,
+);
+
+/** Finds conditions that list kinds of mutations. The compiler would not ask such a list about a new kind. */
+export function listedMutationKinds(tree: Tree): readonly string[] {
+  return [...tree]
+    .filter(([path]) => isCode(path) && !/^(?:test|verify|scripts)\//.test(path))
+    .filter(([, text]) => listOfKinds.test(text))
+    .map(
+      ([path]) => `${path} lists kinds of mutations; use mutationTraits or an exhaustive switch`,
+    );
 }
 
 const rulesPage = 'docs/internals/rules.md';

@@ -1,5 +1,10 @@
 /** Checks what another node has sent, before it is proposed (N-9). No function here throws for its input. */
-import { validateIndex, versionFor, type FeatureName } from '../../../api/model/index.ts';
+import {
+  mutationTraits,
+  validateIndex,
+  versionFor,
+  type FeatureName,
+} from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
@@ -83,7 +88,7 @@ function findCommitProblem({
   enqueues,
   areSeparate,
 }: AtomicCommand): string | undefined {
-  if (areSeparate === true && !mutations.every(({ kind }) => kind === 'delete' || kind === 'set'))
+  if (areSeparate === true && !mutations.every(({ kind }) => mutationTraits[kind].isSeparable))
     return 'a separate commit must be a set or a deletion';
   return enqueues?.some(
     ({ delayMs = 0, deduplication }) => delayMs + (deduplication?.windowMs ?? 0) >= numberMax,

@@ -1,5 +1,5 @@
 /** What a command may write, found without applying it. Unlike `Touches`, this has the values, which an index needs. */
-import type { Mutation, Value } from '../../../api/model/index.ts';
+import { hasTarget, type Mutation, type Value } from '../../../api/model/index.ts';
 import { asLogIndex, type DatabaseNumber, type LogIndex } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import { readInlineCommit } from '../blobs/inline-commit.ts';
@@ -95,7 +95,7 @@ export function writesOfCommit(
         isLasting:
           !isBlob && mutation.kind === 'set' && mutation.expiry === undefined && touched === key,
         start,
-        end: mutation.kind === 'setVersionstampedKey' ? `${key}\x03` : end,
+        end: hasTarget(mutation, 'newKey') ? `${key}\x03` : end,
       });
     }
   }

@@ -6,7 +6,11 @@
  * any crash. A finished pass moves the tally to the import record, which is outside the user's keys.
  */
 import { kvMethods } from '../../../api/methods.ts';
-import { logIndexOfVersionstamp, orderOfVersionstamp } from '../../../api/model/index.ts';
+import {
+  logIndexOfVersionstamp,
+  mutationTraits,
+  orderOfVersionstamp,
+} from '../../../api/model/index.ts';
 import type { AtomicWrite } from '../../../client/core/index.ts';
 import type { Database } from '../database.ts';
 import { Marker } from '../import/marker.ts';
@@ -80,7 +84,9 @@ export class SyncLedger {
     const { account, units } = this.#marker.progress;
     if (account === undefined) return [];
     const lasting = replaced.filter(({ expireAtMs }) => expireAtMs === undefined);
-    const fresh = write.mutations.filter((each) => each.kind !== 'delete' && !('expiry' in each));
+    const fresh = write.mutations.filter(
+      (each) => mutationTraits[each.kind].stores !== 'nothing' && !('expiry' in each),
+    );
     const next = {
       ...account,
       messages: account.messages && String(BigInt(account.messages) + enqueuedDigest),
