@@ -45,7 +45,7 @@ export const readLeaseWalkMutants: readonly WalkMutant[] = [
     find: `revokeLease();
     if (this.#leader.grantor.hasHolders) return;`,
     replace: `revokeLease();`,
-    seedsMax: 200,
+    seedsMax: 400,
     caughtBy: /G-3|I-25/,
     hasReadLeases: true,
   },

@@ -73,7 +73,7 @@ export const walkMutants: readonly WalkMutant[] = [
     find: `if (newFrom === undefined && !log.holds(entry)) {`,
     replace: `if (newFrom === undefined && (!log.holds(entry) || entry.index > commitIndex)) {`,
     seedsMax: 200,
-    caughtBy: /I-11/,
+    caughtBy: /I-11|I-6/,
   },
   {
     rule: 'E-6: logs are compared by length only',

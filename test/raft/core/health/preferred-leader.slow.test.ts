@@ -186,6 +186,7 @@ test('a voter that does not apply its entries is passed over', () => {
   world.prefer('us');
   world.pass(30);
   expect(world.leader).toBe(5);
+  world.cluster.node(2).isHoldingApplies = false;
   world.cluster.finishApplies(2);
   world.pass(12);
   expect(world.leader).toBe(2);
