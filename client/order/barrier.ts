@@ -37,17 +37,17 @@ export function proofOf(response: Promise<unknown>): Promise<Proof> {
 }
 
 /**
- * Fails with the `error` of a write. A proxy that refuses one request, as with 413, usually passes the next. So after such a
+ * Fails with the `failure` of a write. A proxy that refuses one request, as with 413, usually passes the next. So after such a
  * refusal the barrier is sent at once, and the caller learns from the cluster that the write was not applied.
  */
 export async function failWrite(
-  error: unknown,
+  failure: unknown,
   { after }: AtomicWrite,
   barrier: Barrier,
   deadline: Deadline,
 ): Promise<never> {
   // A barrier must wait for the write's predecessors; see `UnknownWrites`.
-  if (!isBareRefusal(error) || error.code !== 'GRPC' || after?.().length) throw error;
+  if (!isBareRefusal(failure) || failure.code !== 'GRPC' || after?.().length) throw failure;
   const proof = await barrier(deadline.limits).catch(() => undefined);
-  throw proof === 'stored' ? error.withOutcome('not-applied') : error;
+  throw proof === 'stored' ? failure.withOutcome('not-applied') : failure;
 }

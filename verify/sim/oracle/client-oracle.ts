@@ -209,6 +209,8 @@ export class ClientOracle {
     if (ticks !== undefined) this.queues.model.commit(ticks, at);
     this.usage.onApplied(logged, at, this.#gate.version);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
+    // Before the session's turn, because a request may acknowledge the result of its own predecessor.
+    const isEarly = logged?.kind === 'atomic' && !this.#isInOrder(logged);
     const ofSession = this.sessions.apply(entry, command, stamp);
     const ofKey = {
       result,
@@ -288,7 +290,7 @@ export class ClientOracle {
     const isOfCopy = this.holds.concerns(command);
     const executed =
       verdict.kind === 'executed' && command?.kind === 'atomic' ? command : undefined;
-    if (executed !== undefined && logged?.kind === 'atomic' && !this.#isInOrder(logged)) {
+    if (executed !== undefined && isEarly) {
       this.model.apply(entry.index, undefined);
       this.#findings.require(
         result.startsWith(outOfOrder),

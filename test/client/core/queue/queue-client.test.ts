@@ -1,7 +1,7 @@
 /** Consumer failover over scripted channels. */
 import { expect, test } from 'vitest';
 import * as wire from '../../../../protos/gen/queue.ts';
-import { toCallError } from '../../../../client/core/call-failures.ts';
+import { httpError, toCallError } from '../../../../client/core/call-failures.ts';
 import { QueueClient } from '../../../../client/core/admin/queue-client.ts';
 import type { ListenOptions } from '../../../../client/core/queue/queue-handlers.ts';
 import type { MessageOutcome } from '../../../../client/core/queue/outcome.ts';
@@ -97,6 +97,20 @@ test('a consumer fails if a web server responds', async () => {
   const { clock, finished } = listen([[refusal], [subscribed, 'silence']], {}, 2 ** 50);
   await clock.advance(1000);
   expect(await finished).toBe(refusal);
+});
+
+test("a consumer that has been served outlasts a proxy's 404", async () => {
+  const refusal = httpError(404, 'n1', false);
+  const scripts = [
+    [subscribed, refusal],
+    [subscribed, 'silence'],
+  ];
+  const { clock, channels, end, finished } = listen(scripts, {}, 2 ** 50);
+  await clock.advance(1000);
+  expect(channels[1]?.open).toBe(1);
+  end.abort();
+  await clock.advance(3000);
+  expect(await finished).toBeUndefined();
 });
 
 test('a message redelivered while its handler runs is not handled concurrently', async () => {
