@@ -5,8 +5,9 @@
 import { featureVersions } from '../../../api/model/index.ts';
 import { asWallMs, type WallMs } from '../../../base/brand.ts';
 import type { Entry } from '../../../raft/index.ts';
+import { ownerPrefix } from '../blobs/blob-record.ts';
 import { executeCommand } from '../commands/table.ts';
-import { noWrites, type FindRecord } from '../effects.ts';
+import { joinWrites, noWrites, type FindRecord } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { ChangedKeys } from '../groups/changed-keys.ts';
 import { EncodedWrites } from '../memtable/encoded-writes.ts';
@@ -49,6 +50,9 @@ export function rehearse(
     // During a move, only its record says whose a removed session was.
     if (state.changedKeys.size > 0)
       for (const key of effects.writes.keys()) if (key.startsWith(sessionsPrefix)) find(key);
+    // The filter of blobs' owners asks whether a record existed, also if a move writes the record without a lookup.
+    for (const key of joinWrites(effects.writes, effects.unreported).keys())
+      if (key.startsWith(ownerPrefix)) find(key);
     if (!fork.usage.hasSizeLimits) return;
     for (const [key, record] of effects.writes) writes.add(key, record);
     for (const [key, record] of effects.unreported ?? noWrites) writes.add(key, record);

@@ -4,18 +4,21 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { encodeKey } from '../../../../api/model/index.ts';
 import type { Entry } from '../../../../raft/index.ts';
 import { MemoryEngine } from '../../../../storage/engine/memory-engine.ts';
+import { DatabaseRecords, toStoredRecords } from '../../../../storage/index.ts';
 import { replayEntries } from '../../../../storage/kv/prefetch/replay.ts';
 import { sampleOf } from '../../../../storage/kv/prefetch/sample.ts';
 import { KvStateMachine } from '../../../../storage/kv/state-machine.ts';
 import { immediateClock } from '../../../support/immediate-clock.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import {
+  change,
   copyDirectory,
   fill,
   idOf,
   openGroups,
   subject,
   sweep,
+  unlimited,
 } from '../../../support/storage/every-record.ts';
 import {
   atomic,
@@ -109,6 +112,29 @@ it.each([1, 7])(
     }
   },
 );
+
+it('fetches what the removal of a database that has moved away looks up', async () => {
+  const logOf = recordLogs();
+  const { owner } = await openGroups();
+  const { database } = subject;
+  await fill(owner, database);
+  const step = (action: object) => change(owner, { step: { database, epoch: 2, ...action } });
+  step({ leave: 0 });
+  step({ seal: true });
+  const view = owner.machine.openView();
+  const source = new DatabaseRecords(owner.machine.catalog.slots.addressOf(database));
+  const { records } = await source.readPage(view, { after: '', ...unlimited });
+  view.close();
+  step({ depart: true });
+  step({ discard: true });
+  const { engine, machine, forget } = await openSlow();
+  machine.apply(logOf(owner));
+  await forget();
+  const deletions = new Map(records.keys().map((key) => [key, undefined]));
+  step({ clear: { records: toStoredRecords(deletions) } });
+  await replayEntries(machine, logOf(owner).slice(machine.lastApplied));
+  expect([engine.counts.direct, hashOf(machine)]).toEqual([0, hashOf(owner.machine)]);
+});
 
 const emailsOf = (at: number) => times(50, (each) => `${at} ${each}`);
 const indexed = async (driven: DrivenMachine, fields = ['email']): Promise<void> => {
