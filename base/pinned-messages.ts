@@ -80,6 +80,10 @@ export function describeUnknownMutation(kind: number | undefined): string {
   return `Invalid mutation kind or arguments: the kind ${kind} is unknown.`;
 }
 
+export function describeUnknownMethod(path: string): string {
+  return `the method ${path} is not implemented here`;
+}
+
 /** Tells a node's UNIMPLEMENTED, which has no details, from that of a proxy. The last wording is that of grpc-js. */
 export function saysUnknownMethod(message: string): boolean {
   return /^(?:the method \S+ is not implemented here|this method is not served on|only watches, |The server does not implement the method)/.test(

@@ -1,4 +1,5 @@
 /** Turns HTTP/2 requests into gRPC calls, or into the header block that rejects them. */
+import { describeUnknownMethod } from '../../base/pinned-messages.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { Party } from '../../base/fair-share.ts';
 import type { OwnerQuotas } from '../socket/owner-quotas.ts';
@@ -92,7 +93,7 @@ export class GrpcProtocol implements Protocol {
     const handler = handlers.get(head.path);
     if (handler === undefined) {
       const path = head.path.slice(0, pathCharactersMax);
-      const message = `the method ${path} is not implemented here`;
+      const message = describeUnknownMethod(path);
       return encodeTrailersOnly(
         this.#deps.refuseUnhandled?.(path) ?? { code: grpcCodes.UNIMPLEMENTED, message },
       );

@@ -3,6 +3,7 @@
  * program that calls in a loop cannot starve the node. The number of calls is not limited; the unread bytes of each
  * are.
  */
+import { describeUnknownMethod } from '../../base/pinned-messages.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError, WriteOutcome } from '../../base/errors.ts';
 import type {
@@ -91,7 +92,7 @@ export class InProcessServer {
     const { clock, handlers, whenReady } = this.#deps;
     const failure = this.#failure && toCallFailure(this.#failure('not-applied'));
     const handler = failure === undefined ? handlers.get(path) : refusing(failure);
-    const unknown = { code: grpcCodes.UNIMPLEMENTED, message: `there is no method ${path}` };
+    const unknown = { code: grpcCodes.UNIMPLEMENTED, message: describeUnknownMethod(path) };
     return new InProcessCall(handler ?? refusing(unknown), client, {
       ...options,
       clock,
