@@ -261,8 +261,11 @@ export class CoreClient {
     const startedAt = clock.wall();
     let firstToken: string | undefined;
     const resend = { isLookUp: false };
+    // An empty commit is a barrier. If its key expired before that of its write, the write could still be applied.
+    const isBarrier = write.checks.length + write.mutations.length === 0 && !write.enqueues?.length;
+    const keyMs = isBarrier ? keyMsMax : Math.min(timeoutMs + keyMarginMs, keyMsMax);
     for (let tookMs = 0; ;) {
-      const deadlineMs = startedAt + this.#skewMs + Math.min(timeoutMs + keyMarginMs, keyMsMax);
+      const deadlineMs = startedAt + this.#skewMs + keyMs;
       const request = this.#encodeWrite(write, undefined, { key, deadlineMs });
       const limits = { timeoutMs: timeoutMs - tookMs, signal, excludesTransferTime };
       const requestFor = (token: string | undefined): Uint8Array => {

@@ -1,5 +1,6 @@
 /** Keeps the ticket of a write of unknown outcome until the cluster has proved that the write can no longer be applied. */
 import type { Clock } from '../../base/clock.ts';
+import { isBareRefusal } from '../core/call-failures.ts';
 import { isUnavailable, KvorumCallError } from '../core/errors.ts';
 import type { Ticket } from './ticket.ts';
 
@@ -12,8 +13,10 @@ export const barrierPauseMs = 100;
  * read the key again.
  */
 const refusedMsMax = 3_600_000;
+/** A proxy may refuse requests for a moment, as while it reloads. */
+const proxyGraceMs = 5000;
 
-type Write = { readonly endedAt: number; dueAt: number };
+type Write = { readonly endedAt: number; dueAt: number; proxyRefusesSince?: number };
 
 type Deps = {
   readonly clock: Clock;
@@ -68,12 +71,15 @@ export class UnknownWrites {
   }
 
   #onUnproven(ticket: Ticket, write: Write, error: unknown): void {
-    write.dueAt = this.#deps.clock.monotonic();
-    if (!isFinalRefusal(error)) return;
-    if (write.dueAt - write.endedAt > refusedMsMax) return this.#settle(ticket);
+    const now = this.#deps.clock.monotonic();
+    write.dueAt = now;
+    if (isBareRefusal(error)) {
+      if (now - (write.proxyRefusesSince ??= now) < proxyGraceMs) return;
+    } else if (!isFinalRefusal(error)) return;
+    if (now - write.endedAt > refusedMsMax) return this.#settle(ticket);
     // A timeout would hide the cause, such as a revoked token, from the calls that wait.
     const message = `an earlier write of the same key has an unknown outcome, and cannot be settled: ${error.message}`;
-    this.#deps.onRefused(ticket, new KvorumCallError(message, error));
+    this.#deps.onRefused(ticket, new KvorumCallError(message, error).withOutcome('not-applied'));
   }
 }
 

@@ -35,10 +35,11 @@ function refuse(code) {
 /** `proxy.handle` gets a function that passes the request to the node. `applied` has the first byte of each written value. */
 function setUp() {
   const clock = new ManualClock();
-  const [applied, results] = [[], new Map()];
+  const [applied, deadlines, results] = [[], [], new Map()];
   const apply = (bytes) => {
-    const { idempotencyKey, mutations } = AtomicRequest.decode(bytes);
+    const { idempotencyKey, idempotencyDeadlineMs, mutations } = AtomicRequest.decode(bytes);
     const key = String(idempotencyKey);
+    deadlines.push(idempotencyDeadlineMs);
     if (!results.has(key)) applied.push(...mutations.map(({ value }) => value.data[0]));
     if ((results.get(key) ?? mutations.length) !== mutations.length)
       return refuse('IDEMPOTENCY_KEY_REUSED');
@@ -71,7 +72,7 @@ function setUp() {
     expect(await settle(put(1))).toMatchObject({ name: 'OutcomeUnknownError' });
     return late;
   };
-  return { clock, channel, client, proxy, applied, put, settle, delayOne };
+  return { clock, channel, client, kv, proxy, applied, deadlines, put, settle, delayOne };
 }
 
 const madeUp = [
@@ -104,6 +105,33 @@ test.each(refusals)('a call that waits for a barrier learns of %s, for an hour',
   expect(await settle(put(2, 100))).toMatchObject({ code, outcome: 'not-applied' });
   await clock.advance(3_600_000);
   expect(await settle(put(3, 100))).toMatchObject({ ok: true });
+});
+
+test("a call that waits for a barrier learns of a proxy's lasting refusal, for an hour", async () => {
+  const { clock, proxy, put, settle, delayOne } = setUp();
+  await delayOne();
+  proxy.handle = (pass, { size }) => (size < 100 ? page(403) : pass());
+  for (let count = 0; count < 3; count++) await settle(put(2, 100));
+  expect(await settle(put(2, 100))).toMatchObject({ httpStatus: 403, outcome: 'not-applied' });
+  await clock.advance(3_600_000);
+  expect(await settle(put(3, 100))).toMatchObject({ ok: true });
+});
+
+test('a barrier outlives a write that had a long timeout', async () => {
+  const { clock, kv, proxy, deadlines, put, settle } = setUp();
+  let late;
+  proxy.handle = (pass) => ((late = pass), new Promise(() => undefined));
+  const abort = new AbortController();
+  const options = { timeoutMs: 600_000, signal: abort.signal };
+  const older = caught(kv.set(['k'], new Uint8Array([1]), options));
+  await clock.advance(100);
+  abort.abort();
+  expect(await settle(older)).toMatchObject({ name: 'OutcomeUnknownError' });
+  proxy.handle = (pass) => pass();
+  expect(await settle(put(2))).toMatchObject({ ok: true });
+  late();
+  const [ofBarrier, , ofOlder] = deadlines;
+  expect(ofBarrier).toBeGreaterThanOrEqual(ofOlder);
 });
 
 test.each(madeUp)(
