@@ -49,6 +49,7 @@ import { databaseOf } from './write-costs.ts';
 export type GatewayNode = Pick<
   RaftNode<Applied>,
   | 'proposeIn'
+  | 'isTransferring'
   | 'logEnd'
   | 'commandsAhead'
   | 'tryReadTicket'

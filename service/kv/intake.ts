@@ -20,7 +20,7 @@ type IntakeDeps = Omit<AdmissionDeps & RangeCheckerDeps, 'node' | 'state'> & {
   readonly leads: () => boolean;
 };
 
-type IntakeNode = Pick<RaftNode<Applied>, 'proposeIn' | 'fullDisks'> &
+type IntakeNode = Pick<RaftNode<Applied>, 'proposeIn' | 'fullDisks' | 'isTransferring'> &
   ReturnType<RangeCheckerDeps['node']>;
 
 export class Intake {
@@ -41,8 +41,11 @@ export class Intake {
   }
 
   submit(proposal: Proposal): void {
-    if (this.#deps.leads()) this.gate.enter(proposal);
-    else proposal.settle({ kind: 'lost' });
+    const { leads, node } = this.#deps;
+    if (!leads()) proposal.settle({ kind: 'lost' });
+    // The gate would charge each retry of the write to the rate limit.
+    else if (node().isTransferring) proposal.settle({ kind: 'refused', reason: 'transferring' });
+    else this.gate.enter(proposal);
   }
 
   onApplied(): void {

@@ -85,6 +85,22 @@ test.each(Object.keys(stages))(
   },
 );
 
+test('a write that waits for a transfer of leadership passes the gate once', async () => {
+  const { gateway, raft, clock, run } = leader.node;
+  const isTransferring = vi.spyOn(raft, 'isTransferring', 'get').mockReturnValue(true);
+  const proposeIn = vi.spyOn(raft, 'proposeIn');
+  proposeIn.mockImplementation((_term, _bytes, settle) =>
+    settle({ kind: 'refused', reason: 'transferring' }),
+  );
+  const enter = vi.spyOn(gateway.throttle, 'enter');
+  const code = routes.local(commitOf([], set));
+  await clock.advance(500);
+  isTransferring.mockRestore();
+  proposeIn.mockRestore();
+  await clock.advance(100);
+  expect([await run(code), enter.mock.calls.length]).toEqual([undefined, 1]);
+});
+
 test('the end of the log is not reported while a stage holds a write', async () => {
   const { gateway } = leader.node;
   void routes.forwarded(await stages['at the gate']());
