@@ -139,7 +139,7 @@ const requestErrors = {
   TRANSFER_FAILED: ['either', 'final', 'otherError', 'ABORTED', 409, 409, 502],
   /** The token is missing, wrong, expired or revoked. */
   UNAUTHENTICATED: ['not-applied', 'final', 'notAllowed', 'UNAUTHENTICATED', 401, 401, 403],
-  /** The token does not allow this. */
+  /** The token does not allow this, or Node.js permits no connection. */
   PERMISSION_DENIED: ['not-applied', 'final', 'notAllowed', 'PERMISSION_DENIED', 403, 403, 403],
   /** No such database. */
   DATABASE_NOT_FOUND: ['not-applied', 'final', 'notFound', 'NOT_FOUND', 404, 404, 404],
