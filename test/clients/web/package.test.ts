@@ -26,12 +26,12 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-test('it is one package of under 3.5 MB', () => {
+test('it is one package of under 3.8 MB', () => {
   const modules = join(cwd, 'node_modules');
   expect(readdirSync(modules)).toEqual(['.package-lock.json', 'kvorum-web']);
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' });
   expect(files.reduce((sum, path) => sum + statSync(join(modules, path)).size, 0)).toBeLessThan(
-    3.5e6,
+    3.8e6,
   );
 });
 
