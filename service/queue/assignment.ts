@@ -209,7 +209,7 @@ export class Assignment {
       const queue = this.#queues.get(queueNameOf(claim.key));
       if (queue === undefined) continue;
       const { key, attempts, loggedMs } = claim;
-      // A claim does not know if its attempt is the last, and a needless ping does no harm.
+      // A claim does not know if its attempt is the last, and a needless ping costs only a round trip.
       queue.feed.onChanged({ key, attempts, leaseMs: loggedMs, isLast: true });
       this.#serveSoon(queue);
     }
