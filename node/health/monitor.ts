@@ -74,6 +74,7 @@ export class HealthMonitor {
   #awakeSince = -Infinity;
   /** When the commit index last advanced, or had no reason to. */
   #commit = { index: 0, at: -Infinity };
+  #leadsSince: number | undefined;
 
   constructor(deps: HealthDeps) {
     this.#deps = deps;
@@ -201,7 +202,11 @@ export class HealthMonitor {
       this.#commit = { index, at: now };
     }
     const waitedMs = now - Math.max(this.#commit.at, this.#awakeSince);
-    return mustCommit && (waitedMs > limits.stallMs || isQuorumStalled(core, limits));
+    this.#leadsSince = role === 'leader' ? (this.#leadsSince ?? now) : undefined;
+    // A new leader has not heard from distant voters yet, and would take them for cut off.
+    const knowsVoters = now - (this.#leadsSince ?? now) > limits.silentMs;
+    const isStalled = knowsVoters && isQuorumStalled(core, limits);
+    return mustCommit && (waitedMs > limits.stallMs || isStalled);
   }
 
   /** One at a time, so that a node that lags gets no more load. */

@@ -1,5 +1,5 @@
 /** Health monitors on real Raft nodes, on a manual clock. The election timeout is 500 ms. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { pause } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { HealthMonitor } from '../../../node/health/monitor.ts';
@@ -174,6 +174,22 @@ test.each(['busy', 'idle'])(
     expect(leader.health().quorum?.toleratedFailures).toBe(-1);
   },
 );
+
+test('a new leader gives the voters time to respond before it reports no quorum', async () => {
+  const { clock, leader, one } = await start();
+  const core = leader.node.status();
+  const [stalled, distant] = core.peers;
+  const peers = [
+    { ...stalled, disk: { ...stalled.disk, stalledMs: 60_000 } },
+    { ...distant, silentMs: undefined },
+  ];
+  const status = vi.spyOn(one.node, 'status');
+  status.mockReturnValue({ ...core, peers });
+  expect(one.cause()).toBe('ready');
+  await clock.advance(5000);
+  expect(one.cause()).toBe('no quorum');
+  status.mockRestore();
+});
 
 test('a full disk makes a node unready only if the others go on without it, and never dead', async () => {
   const { leader, one, other, all, writeFor } = await start();
