@@ -35,7 +35,7 @@ const mutants: readonly SimMutant[] = [
     rule: 'G-3: a transfer does not wait for the holders',
     file: 'raft/core/leader',
     find: `new TransferCoordinator(shared, peers, this)`,
-    replace: `new TransferCoordinator(shared, peers, { reconfiguration: this.reconfiguration, speeds: this.speeds, grantor: { hasHolders: false } })`,
+    replace: `new TransferCoordinator(shared, peers, { commitTimes: this.commitTimes, reconfiguration: this.reconfiguration, speeds: this.speeds, grantor: { hasHolders: false } })`,
     seedsMax: 200,
   },
   {
