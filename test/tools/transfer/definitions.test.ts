@@ -116,13 +116,14 @@ test.each([
 test('the tick of an imported schedule does not stop the next pass, which can delete the tick', async () => {
   const [file, to] = [await (await startSource()).save('sqlite'), await start()];
   await to.sync(file);
-  const tick = { id: new Uint8Array(12), payload: report.payload, dueMs: 1, tickMs: 1 };
-  vi.spyOn(to.queues, 'pages').mockImplementationOnce(async function* () {
-    yield await Promise.resolve([tick] as never);
+  const tick = { topic: '', delayMs: 0, deduplicationKey: new Uint8Array() };
+  await to.queues.send({ ...tick, payload: report.payload });
+  const pages = to.queues.pages.bind(to.queues);
+  vi.spyOn(to.queues, 'pages').mockImplementation(async function* (topic) {
+    for await (const page of pages(topic)) yield page.map((each) => ({ ...each, tickMs: 1 }));
   });
-  const cancel = vi.spyOn(to.queues, 'cancel');
   await to.sync(file, { deletes: true });
-  expect(cancel).toHaveBeenCalledOnce();
+  expect(await to.queues.length('')).toBe(0);
   expect(await to.sync(file)).toBe('');
 });
 

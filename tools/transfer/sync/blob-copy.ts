@@ -1,7 +1,34 @@
 /** Compares an uploaded blob with the database's, chunk by chunk, and uploads the blob only if it differs. */
+import { limits } from '../../../api/index.ts';
+import { inlineChunkKeys } from '../../../api/model/index.ts';
 import { joinBlobs, readHeader, splitBlob, type Chunk } from '../blobs.ts';
 import type { Database } from '../database.ts';
-import { asBuffer } from '../item.ts';
+import type { Keyed } from '../import/writes.ts';
+import { asBuffer, type Entry } from '../item.ts';
+
+/** True for a blob's header that the pass is sure to write, and that takes the place of any inline chunks under its key. */
+export function replacesChunks({ value, held }: Pick<Entry, 'value' | 'held'>): boolean {
+  const header = readHeader(value);
+  if (header === undefined) return false;
+  const old = held && readHeader(held.value);
+  if (header.layout === 'exported') return old?.layout !== 'uploaded';
+  return old?.layout === 'inline' && old.bytes > header.bytes;
+}
+
+/** Returns the database's chunks that the commit of `unit` must delete. A node deletes them with an upload in any case. */
+export async function findOldChunks({ kv }: Database, unit: Keyed): Promise<readonly Entry[]> {
+  const parts = unit.kind === 'chunk' ? [] : unit.parts;
+  if (parts === undefined || !replacesChunks(unit)) return [];
+  const keys = inlineChunkKeys(unit.key)
+    .slice(parts.length)
+    .filter((key) => key.length <= limits.keyBytesMax);
+  const { entries } = await kv.read(keys, { withExpiry: true });
+  return keys.flatMap((key, at): Entry[] => {
+    const { value, versionstamp, expireAtMs } = entries[at] ?? {};
+    if (value === undefined) return [];
+    return [{ kind: 'entry', key, value, versionstamp, expireAtMs: expireAtMs ?? undefined }];
+  });
+}
 
 export class BlobCopy {
   /** The id of the upload, once a difference was found. */

@@ -1,11 +1,13 @@
 /** Commits the differences of a pass in batches. A change fails if another client has written its key meanwhile. */
 import { limits } from '../../../api/index.ts';
 import type { Mutation } from '../../../api/model/index.ts';
+import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { batchBytesMax, bytesOf } from '../import/batches.ts';
 import type { SourceStamps } from '../import/source-stamps.ts';
-import { isRefusedByIndex, refused, toEnqueue } from '../import/writes.ts';
+import { isRefusedByIndex, refused, toEnqueue, type Keyed } from '../import/writes.ts';
 import { describe, type Entry, type Message } from '../item.ts';
+import { findOldChunks } from './blob-copy.ts';
 import { indexOf, type SyncLedger } from './ledger.ts';
 import { hashOf } from './messages.ts';
 
@@ -23,6 +25,7 @@ export type Change = {
 };
 
 type Options = {
+  readonly database: Database;
   readonly ledger: SyncLedger;
   readonly stamps: SourceStamps;
   /** The newest entry that the survey found. */
@@ -52,6 +55,23 @@ export class Changes {
     this.#batch.push(change);
     this.#size.slots += slots;
     this.#size.bytes += bytes;
+  }
+
+  /** Adds the `mutations` that store an entry or a blob. */
+  async put(unit: Keyed, mutations: readonly Mutation[]): Promise<void> {
+    const parts = unit.kind === 'entry' ? unit.parts : [];
+    if (parts === undefined) return await this.add({ mutations, held: [unit.held] });
+    const old = await findOldChunks(this.#options.database, unit);
+    await this.add({
+      mutations: [...mutations, ...old.map(({ key }) => ({ kind: 'delete', key }) as const)],
+      held: [...[...parts, unit].map(({ held }) => held), ...old],
+    });
+  }
+
+  /** Resolves once the messages are committed. */
+  async enqueue(messages: readonly Message[]): Promise<void> {
+    for (const message of messages) await this.add({ mutations: [], held: [], message });
+    await this.flush();
   }
 
   async flush(): Promise<void> {

@@ -1,91 +1,198 @@
-/** Matches the source's queued messages with the database's, so that no pass doubles a message. */
+/** Gives the database the source's queued messages, each once, and those of an ordering key in their order. */
 import { createHash } from 'node:crypto';
+import { queueLimits, queueMethods } from '../../../api/index.ts';
 import { hexOf } from '../../../base/byte-arrays.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import { batchBytesMax, bytesOf } from '../import/batches.ts';
+import { recordMessages } from '../import/known-messages.ts';
 import type { Message } from '../item.ts';
+import { Spool } from '../spool.ts';
 
 /** Each takes about 500 bytes of memory. */
 const messagesMax = 1_000_000;
+/** Beyond this size, the missing messages wait in a temporary file. */
+const missingBytesMax = 16 * 1024 * 1024;
+const messageOverheadBytes = 256;
+/** How often a queue is searched for the messages to cancel. */
+const scansMax = 3;
 
 /** What a message is, apart from its due time and retries. These change when a consumer fails to handle the message. */
 type Content = Pick<Message, 'topic' | 'payload' | 'orderingKey' | 'keysIfUndelivered'>;
 
-/** The database's messages of one content that no message of the source has matched. */
-type Unmatched = {
+type Held = {
   readonly topic: string;
-  readonly idsByDue: Map<number, string[]>;
-  /** How many the source has with another due time. They are enqueued anew, so as many of the old must go. */
-  movedCount: number;
+  readonly id: string;
+  readonly hash: bigint;
+  /** Ascends in the order in which the messages of an ordering key are delivered. */
+  readonly position: number;
+  /** The digest omits the messages from schedules, or each tick would look like another client's write. */
+  readonly isTick: boolean;
+};
+
+export type MessageWriter = {
+  /** Also cancels the messages that the source lacks. */
+  readonly deletes: boolean;
+  /** Called before each request that cancels messages. */
+  readonly onCancel: () => Promise<void>;
+  /** Resolves once the messages are committed, in their order. */
+  readonly enqueue: (messages: readonly Message[]) => Promise<void>;
 };
 
 export class HeldMessages {
   /** The sum of the hashes of the database's messages, as the pass changes them. */
   digest = 0n;
-  readonly #unmatched = new Map<bigint, Unmatched>();
-  /** The ids of the messages from schedules. The digest omits them, or each tick would look like another client's write. */
-  readonly #ticks = new Set<string>();
+  readonly #database: Database;
   readonly #nowMs: number;
+  readonly #unmatched = new Set<Held>();
+  /** By hash and due time. The last of each list is matched first. */
+  readonly #candidates = new Map<string, Held[]>();
+  /** For each queue and ordering key, the position of the last match; infinite once a message was missing. */
+  readonly #positions = new Map<string, number>();
+  /** By hash. */
+  readonly #missingCounts = new Map<bigint, number>();
+  readonly #missing = new Spool<Message>('the new messages', missingBytesMax);
+  #page: Message[] = [];
+  #pageBytes = 0;
 
-  private constructor(nowMs: number) {
+  private constructor(database: Database, nowMs: number) {
+    this.#database = database;
     this.#nowMs = nowMs;
   }
 
-  static async load({ queues }: Database, nowMs: number): Promise<HeldMessages> {
-    const held = new HeldMessages(nowMs);
-    let count = 0;
+  /** The caller must `close` the result. */
+  static async load(database: Database, nowMs: number): Promise<HeldMessages> {
+    const { queues } = database;
+    const messages = new HeldMessages(database, nowMs);
+    const ordered = new Set<Held[]>();
     for (const topic of new Set(['', ...(await queues.stats()).map((queue) => queue.topic)])) {
       for await (const page of queues.pages(topic)) {
-        if ((count += page.length) > messagesMax)
+        for (const { id, payload, orderingKey, dueMs, retries, tickMs } of page) {
+          const keysIfUndelivered = retries?.keysIfUndelivered ?? [];
+          const hash = hashOf({ topic, payload, orderingKey, keysIfUndelivered });
+          const position = messages.#unmatched.size;
+          const held = { topic, id: hexOf(id), hash, position, isTick: tickMs !== undefined };
+          const name = messages.#nameOf(hash, dueMs);
+          const equal = messages.#candidates.get(name) ?? [];
+          equal.push(held);
+          messages.#candidates.set(name, equal);
+          if (orderingKey !== undefined) ordered.add(equal);
+          messages.#unmatched.add(held);
+          if (!held.isTick) messages.digest += hash;
+        }
+        if (messages.#unmatched.size > messagesMax)
           throw new TransferError(
             'INVALID_TARGET',
             `the database has over ${messagesMax} messages`,
           );
-        for (const { id, payload, orderingKey, dueMs, retries, tickMs } of page) {
-          if (tickMs !== undefined) held.#ticks.add(hexOf(id));
-          const keysIfUndelivered = retries?.keysIfUndelivered ?? [];
-          held.#add({ topic, payload, orderingKey, keysIfUndelivered, dueMs }, hexOf(id));
-        }
       }
     }
-    return held;
+    // The earliest match leaves the most of a sequence in place. Without an order, consumers have taken the oldest.
+    for (const equal of ordered) equal.reverse();
+    return messages;
   }
 
-  /** Returns false if the message must be enqueued. */
-  match(message: Message): boolean {
+  /** Takes the source's messages in their order. Returns false for one that `write` will enqueue. */
+  async match(message: Message): Promise<boolean> {
     const hash = hashOf(message);
-    const unmatched = this.#unmatched.get(hash);
-    // Consumers take the oldest of equal messages first.
-    if (unmatched?.idsByDue.get(this.#dueOf(message))?.pop() !== undefined) return true;
-    if (unmatched) unmatched.movedCount += 1;
-    this.digest += hash;
+    const held = this.#take(message, hash);
+    if (held !== undefined) return this.#unmatched.delete(held);
+    this.#missingCounts.set(hash, (this.#missingCounts.get(hash) ?? 0) + 1);
+    this.#page.push(message);
+    this.#pageBytes += bytesOf(message) + messageOverheadBytes;
+    if (this.#pageBytes >= batchBytesMax) await this.#endPage();
     return false;
   }
 
-  /** Yields the messages that the source lacks. With `isMoved`, the source has the message with another due time. `hash` is its share of the digest. */
-  *findExtra(): Generator<{ topic: string; id: string; hash: bigint; isMoved: boolean }> {
-    for (const [hash, { topic, idsByDue, movedCount }] of this.#unmatched)
-      for (const [at, id] of [...idsByDue.values()].flat().entries())
-        yield { topic, id, hash: this.#ticks.has(id) ? 0n : hash, isMoved: at < movedCount };
+  /** Counts the messages that no message of the source has matched. The source has the moved ones at another time or place. */
+  countUnmatched(): { readonly movedMessages: number; readonly extraMessages: number } {
+    const movedMessages = this.#findMoved().length;
+    return { movedMessages, extraMessages: this.#unmatched.size - movedMessages };
   }
 
-  #add(message: Content & Pick<Message, 'dueMs'>, id: string): void {
-    const [hash, due] = [hashOf(message), this.#dueOf(message)];
-    const unmatched: Unmatched = this.#unmatched.get(hash) ?? {
-      topic: message.topic,
-      idsByDue: new Map(),
-      movedCount: 0,
-    };
-    const ids = unmatched.idsByDue.get(due) ?? [];
-    ids.push(id);
-    unmatched.idsByDue.set(due, ids);
-    this.#unmatched.set(hash, unmatched);
-    if (!this.#ticks.has(id)) this.digest += hash;
+  /** Cancels first. In the other order, a pass that is killed would leave a moved message twice. */
+  async write({ deletes, onCancel, enqueue }: MessageWriter): Promise<void> {
+    const cancelled = deletes ? this.#unmatched : this.#findMoved();
+    for (const [topic, all] of Map.groupBy(cancelled, (held) => held.topic)) {
+      await this.#cancel(topic, new Set(all.map(({ id }) => id)), onCancel);
+      for (const { hash, isTick } of all) if (!isTick) this.digest -= hash;
+    }
+    await this.#endPage();
+    for await (const page of this.#missing.read()) {
+      await enqueue(page);
+      // A plain import must skip these messages.
+      await recordMessages(
+        this.#database,
+        page.flatMap(({ importId }) => importId ?? []),
+      );
+    }
+    for (const [hash, count] of this.#missingCounts) this.digest += hash * BigInt(count);
   }
 
-  /** All past times are alike. An ordered message keeps its time, because enqueuing it anew would change the order. */
-  #dueOf({ dueMs, orderingKey }: Pick<Message, 'dueMs' | 'orderingKey'>): number {
-    return dueMs > this.#nowMs && orderingKey === undefined ? dueMs : 0;
+  async close(): Promise<void> {
+    await this.#missing.close();
+  }
+
+  /** A new message joins the end of its ordering key, so all that follow it in the source must be enqueued again. */
+  #take({ topic, orderingKey, dueMs }: Message, hash: bigint): Held | undefined {
+    const equal = this.#candidates.get(this.#nameOf(hash, dueMs));
+    let held = equal?.pop();
+    if (orderingKey === undefined) return held;
+    const sequence = `${topic} ${orderingKey}`;
+    const last = this.#positions.get(sequence) ?? -1;
+    while (held !== undefined && held.position < last) held = equal?.pop();
+    this.#positions.set(sequence, held?.position ?? Infinity);
+    return held;
+  }
+
+  #findMoved(): readonly Held[] {
+    const counts = new Map(this.#missingCounts);
+    return [...this.#unmatched].filter(({ hash }) => {
+      const count = counts.get(hash) ?? 0;
+      if (count > 0) counts.set(hash, count - 1);
+      return count > 0;
+    });
+  }
+
+  /** Acknowledges the deliveries that one scan finds, because a node scans the queue for each `Cancel`. */
+  async #cancel(
+    topic: string,
+    ids: ReadonlySet<string>,
+    onCancel: MessageWriter['onCancel'],
+  ): Promise<void> {
+    const { kv, queues } = this.#database;
+    for (let scan = 1; scan <= scansMax; scan += 1) {
+      const deliveries: Uint8Array[] = [];
+      for await (const page of queues.pages(topic))
+        for (const { id, delivery } of page)
+          // A copy, because the delivery shares the memory of its page.
+          if (ids.has(hexOf(id))) deliveries.push(Buffer.from(delivery));
+      // The end of an ordering key's first message gives the next message another delivery.
+      deliveries.reverse();
+      let staleCount = 0;
+      for (let at = 0; at < deliveries.length; at += queueLimits.settledMax) {
+        await onCancel();
+        const acknowledge = deliveries.slice(at, at + queueLimits.settledMax);
+        const { settled } = await kv.call(queueMethods.Settle, { settle: { acknowledge } });
+        staleCount += settled?.failedAcknowledge.length ?? 0;
+      }
+      if (staleCount === 0) return;
+    }
+    throw new TransferError(
+      'TARGET_CHANGED',
+      'the pass stopped, because a consumer is handling the messages that the pass must cancel',
+    );
+  }
+
+  async #endPage(): Promise<void> {
+    const page = this.#page;
+    [this.#page, this.#pageBytes] = [[], 0];
+    await this.#missing.add(page);
+  }
+
+  /** All past times are alike. */
+  #nameOf(hash: bigint, dueMs: number): string {
+    return `${hash.toString(32)} ${dueMs > this.#nowMs ? dueMs : 0}`;
   }
 }
 

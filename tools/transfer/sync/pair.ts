@@ -1,11 +1,15 @@
 /** Walks through the source and the database together, in key order (M-3). */
+import { inlineChunkKeys } from '../../../api/model/index.ts';
 import { compareBytes } from '../../../base/byte-arrays.ts';
+import { isBlobPart } from '../blobs.ts';
 import { invalidSource } from '../errors.ts';
-import { describe, type Entry, type Item, type Pages } from '../item.ts';
+import { describe, isUnder, type Entry, type Item, type Pages } from '../item.ts';
+import { replacesChunks } from './blob-copy.ts';
 
 /**
  * Yields the source's items, and gives each entry the database's entry of that key as `held`. Calls `onExtra` with the
- * entries that only the database has, once the source has been read past them.
+ * entries that only the database has, once the source has been read past them. The old chunks of a blob are not among
+ * those entries, because the commit of the new header deletes them.
  */
 export async function* pair(
   source: Pages,
@@ -16,6 +20,11 @@ export async function* pair(
   let held: readonly Entry[] = [];
   let at = 0;
   let extra: Entry[] = [];
+  /** The keys of the blobs whose old chunks may still come. Each is under the one before. */
+  let blobs: readonly Uint8Array[] = [];
+  const isExtra = ({ key }: Entry): boolean =>
+    !isBlobPart(key) ||
+    !blobs.flatMap(inlineChunkKeys).some((chunk) => compareBytes(chunk, key) === 0);
   /** Returns false at the end of the database. */
   const load = async (): Promise<boolean> => {
     if (extra.length > 0) await onExtra(extra);
@@ -46,14 +55,16 @@ export async function* pair(
           if (order > 0) break;
           at += 1;
           if (order === 0) match = entry;
-          else extra.push(entry);
+          else if (isExtra(entry)) extra.push(entry);
         }
         paired.push(Object.assign(item, { held: match }));
+        if (replacesChunks(item))
+          blobs = [...blobs.filter((key) => isUnder(key, item.key)), item.key];
       }
       yield paired;
     }
     while (hasMore) {
-      extra = extra.concat(held.slice(at));
+      extra = extra.concat(held.slice(at).filter(isExtra));
       hasMore = await load();
     }
   } finally {

@@ -3,7 +3,6 @@ import { compareBytes } from '../../../base/byte-arrays.ts';
 import { joinBlobs, requireWholeBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
-import { recordMessages } from '../import/known-messages.ts';
 import { SourceDefinitions } from '../import/source-definitions.ts';
 import { SourceStamps } from '../import/source-stamps.ts';
 import { validate } from '../import/validate.ts';
@@ -36,7 +35,7 @@ export type Differences = {
   readonly extra: Examples;
   missingMessages: number;
   extraMessages: number;
-  /** Those of the missing messages that the database had with another due time. */
+  /** Those of the missing messages that the database had with another due time, or in another order. */
   movedMessages: number;
 };
 
@@ -46,7 +45,8 @@ export async function syncItems(
   database: Database,
   options: SyncOptions,
 ): Promise<Differences> {
-  return await new Pass(source, database, await Selection.open(database, options), options).run();
+  const pass = new Pass(source, database, await Selection.open(database, options), options);
+  return await pass.run().finally(async () => await pass.close());
 }
 
 class Pass {
@@ -69,8 +69,6 @@ class Pass {
   #changes: Changes | undefined;
   /** Undefined if the pass leaves the queues alone. */
   #messages: HeldMessages | undefined;
-  /** The ids of the messages that the pass enqueues, which a plain import must then skip. */
-  readonly #enqueued: string[] = [];
   #blob: BlobCopy | undefined;
   /** The expiries that the database has may come from other rules, or from other clients. */
   #redoesExpiries = false;
@@ -94,7 +92,13 @@ class Pass {
       const account = await this.#admit(surveyed);
       if (mode === 'write') {
         await ledger.begin(account);
-        this.#changes = new Changes({ ledger, stamps, surveyedIndex: surveyed.index, onWrite });
+        this.#changes = new Changes({
+          database,
+          ledger,
+          stamps,
+          surveyedIndex: surveyed.index,
+          onWrite,
+        });
       }
     }
     const ifExists = mode === 'verify' ? 'skip' : 'overwrite';
@@ -106,16 +110,20 @@ class Pass {
     try {
       await this.#compare(joinBlobs(pair(pages, held, (extra) => this.#onExtra(extra))));
       await this.#changes?.finish();
+      await this.#writeMessages();
     } catch (error) {
       await this.#changes?.stop();
       if (error instanceof TransferError && error.code === 'TARGET_CHANGED')
         await ledger.finish({ doubt: writtenDuringPass });
       throw error;
     }
-    await this.#removeMessages();
     if (mode === 'write') await this.#finish(surveyed.index);
     if (mode !== 'verify') await definitions.create({ isDryRun: mode === 'dryRun', onWrite });
     return this.#found;
+  }
+
+  async close(): Promise<void> {
+    await this.#messages?.close();
   }
 
   async #loadMessages(): Promise<void> {
@@ -148,7 +156,6 @@ class Pass {
 
   /** The tally misses an entry with an expiry that another client has written before the pass's last commit. */
   async #finish(surveyedIndex: number): Promise<void> {
-    await recordMessages(this.#database, this.#enqueued);
     const ledger = this.#ledger;
     const entries =
       ledger.commits.size > 0 ? listEntries(this.#database, this.#options.prefix) : [];
@@ -202,10 +209,7 @@ class Pass {
     const { expiries: rules, clock } = this.#options;
     this.#found.entries += 1;
     this.#found[unit.held ? 'changed' : 'missing'].add(unit);
-    await this.#changes?.add({
-      mutations: mutationsOf(unit, { upload, rules, nowMs: clock.wall() }),
-      held: [unit, ...(unit.kind === 'entry' ? (unit.parts ?? []) : [])].map(({ held }) => held),
-    });
+    await this.#changes?.put(unit, mutationsOf(unit, { upload, rules, nowMs: clock.wall() }));
   }
 
   async #onChunk(chunk: Chunk): Promise<void> {
@@ -240,23 +244,22 @@ class Pass {
 
   async #onMessage(message: Message): Promise<void> {
     this.#found.messages += 1;
-    if (this.#messages?.match(message) !== false) return;
-    this.#found.missingMessages += 1;
-    if (message.importId !== undefined) this.#enqueued.push(message.importId);
-    await this.#changes?.add({ mutations: [], held: [], message });
+    if ((await this.#messages?.match(message)) === false) this.#found.missingMessages += 1;
   }
 
-  async #removeMessages(): Promise<void> {
-    const [messages, { deletes, onWrite }] = [this.#messages, this.#options];
-    for (const { topic, id, hash, isMoved } of messages?.findExtra() ?? []) {
-      this.#found[isMoved ? 'movedMessages' : 'extraMessages'] += 1;
-      if (deletes && !isMoved) this.#requireWholeSource();
-      if (!messages || !this.#changes || !(deletes || isMoved)) continue;
-      onWrite();
-      await this.#ledger.forgetMessages();
-      await this.#database.queues.cancel(topic, id);
-      messages.digest -= hash;
-    }
+  async #writeMessages(): Promise<void> {
+    const [changes, { deletes, onWrite }] = [this.#changes, this.#options];
+    Object.assign(this.#found, this.#messages?.countUnmatched());
+    if (deletes && this.#found.extraMessages > 0) this.#requireWholeSource();
+    if (changes === undefined) return;
+    await this.#messages?.write({
+      deletes,
+      onCancel: async () => {
+        onWrite();
+        await this.#ledger.forgetMessages();
+      },
+      enqueue: async (messages) => await changes.enqueue(messages),
+    });
   }
 
   /** Comes before each deletion. A source that can be partial is sorted first, so that is known by then. */
