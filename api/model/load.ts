@@ -4,7 +4,7 @@
  *     begin --> staged --- records, blobs ---------> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
  */
-import type * as wire from '../../protos/gen/storage.ts';
+import type * as wire from '../../protos/gen/admin.ts';
 
 /** A staged database may be dropped after this much log time without a step. Changing it changes the log format (N-6). */
 export const loadIdleMs = 60_000;
@@ -60,7 +60,7 @@ export type LoadCommand = {
 export type LoadPlace = { readonly group: string; readonly region: string };
 
 /** The log and the Admin service have the same fields for an action. */
-type WireAction = Omit<wire.ILoadDatabase, 'id' | 'step'>;
+type WireAction = Pick<wire.ILoadDatabaseRequest, LoadAction['kind']>;
 
 export function encodeLoadAction(action: LoadAction): WireAction {
   switch (action.kind) {
