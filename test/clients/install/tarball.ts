@@ -5,7 +5,8 @@ import { promisify } from 'node:util';
 import { root } from '../client-process.ts';
 
 export async function npm(cwd: string, ...args: readonly string[]): Promise<string> {
-  const flags = ['--no-audit', '--no-fund', '--prefer-offline'];
+  // With --prefer-offline, a cached list of versions may lack what a newer package depends on.
+  const flags = ['--no-audit', '--no-fund'];
   const { stdout } = await promisify(execFile)('npm', [...args, ...flags], { cwd });
   return stdout.trim();
 }
