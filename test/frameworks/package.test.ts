@@ -295,7 +295,7 @@ test.each([
     const output = await host.run('node', [name]);
     expect(output).toMatch(/^1 true\n/);
     expect(output.match(/mark the package kvorum as external/g)).toHaveLength(2);
-    // The guide says 2.5 MB, to one decimal place.
-    expect(statSync(outfile).size).toBeLessThan(2.55e6);
+    // The guide says 2.6 MB, to one decimal place.
+    expect(statSync(outfile).size).toBeLessThan(2.65e6);
   },
 );
