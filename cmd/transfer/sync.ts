@@ -1,11 +1,12 @@
 /** `kvorum import` with `--sync` or `--verify`. */
 import type { Clock } from '../../base/clock.ts';
-import { syncItems, TransferError } from '../../tools/transfer/index.ts';
-import type { Database, Differences, Rewrites, Source } from '../../tools/transfer/index.ts';
+import { recordImportTime, syncItems } from '../../tools/transfer/index.ts';
+import type { Database, Rewrites, Source, VerifyOptions } from '../../tools/transfer/index.ts';
 import { UsageError } from '../common/errors.ts';
 import type { RawImport } from './options.ts';
 import { describeCounts, type TransferRun } from './run.ts';
 import { reportCost } from './source-options.ts';
+import { runVerify } from './verify.ts';
 
 /** Returns true if the import compares the source with the database. Throws `UsageError`. */
 export function isComparing(given: string, raw: RawImport): boolean {
@@ -35,29 +36,28 @@ export async function runSync(
   { raw, run, rewrites, clock, onBegun }: Pass,
 ): Promise<void> {
   const { prefix, notes, isDryRun } = run;
-  const mode = raw.verify === true ? 'verify' : isDryRun ? 'dryRun' : 'write';
-  const deletes = raw.delete === true && mode !== 'verify';
   // Otherwise the comparison reads a sorted copy.
   const isSorted = source.readSorted !== undefined && rewrites.mappedPrefixes.length === 0;
-  const found = await syncItems(source, database, {
-    ...rewrites,
-    prefix,
-    notes,
-    clock,
-    mode,
-    deletes,
-    discardsChanges: raw.discardChanges === true,
-    onProgress: (phase, counts) =>
-      run.showProgress(phase, counts, phase === 'sorting' || isSorted ? source : undefined),
-    onWrite: onBegun,
-  });
+  const onProgress: VerifyOptions['onProgress'] = (phase, counts) =>
+    run.showProgress(phase, counts, phase === 'sorting' || isSorted ? source : undefined);
+  if (raw.verify === true)
+    return await runVerify(source, database, { raw, run }, { ...rewrites, clock, onProgress });
+  const deletes = raw.delete === true;
+  const found = await recordImportTime(database, { ...rewrites, isDryRun, clock }, () =>
+    syncItems(source, database, {
+      ...rewrites,
+      prefix,
+      notes,
+      clock,
+      mode: isDryRun ? 'dryRun' : 'write',
+      deletes,
+      discardsChanges: raw.discardChanges === true,
+      onProgress,
+      onWrite: onBegun,
+    }),
+  );
   const { entries, messages, missing, changed, extra, missingMessages, extraMessages } = found;
   const read = reportCost(source, run);
-  if (mode === 'verify') {
-    requireEqual(found);
-    const text = `the database equals the source: ${describeCounts(found)}`;
-    return await run.report(text, { entries, messages, ...read });
-  }
   if (!deletes && extra.count + extraMessages > 0) {
     const counts = describeCounts({ entries: extra.count, messages: extraMessages });
     notes.add(`the database has ${counts} that the source lacks, which --delete would remove`);
@@ -77,17 +77,4 @@ export async function runSync(
     `${isDryRun ? 'would sync' : 'synced'} ${describeCounts(found)}: ${done.added} added, ${done.changed} changed, ${done.deleted} deleted${queues}`,
     { entries, messages, ...done, ...read },
   );
-}
-
-function requireEqual({ missing, changed, extra, ...queues }: Differences): void {
-  const { missingMessages, extraMessages } = queues;
-  const problems = [
-    missing.count > 0 && `the database lacks ${String(missing)}`,
-    changed.count > 0 && `the value or expiry differs for ${String(changed)}`,
-    extra.count > 0 && `the source lacks ${String(extra)}`,
-    missingMessages > 0 &&
-      `the database lacks queued messages, or has them at another time: ${missingMessages}`,
-    extraMessages > 0 && `the source lacks queued messages: ${extraMessages}`,
-  ].filter((problem) => problem !== false);
-  if (problems.length > 0) throw new TransferError('DIFFERENT', problems.join('; '));
 }

@@ -196,7 +196,7 @@ function mayPrecedePart({ header, layout, count }: OpenBlob, { key }: Entry): bo
   return compareBytes(key, partKey(header.key, layout, count)) < 0;
 }
 
-function partKey(key: Uint8Array, layout: OpenBlob['layout'], number: number): Buffer {
+export function partKey(key: Uint8Array, layout: OpenBlob['layout'], number: number): Buffer {
   return Buffer.concat([key, encodeKey([partNames[layout], number])]);
 }
 

@@ -10,6 +10,7 @@
  *   indexes               index keys as entries
  *   import/               validates, batches and commits, and resumes where it was stopped
  *   sync/                 repeats an import, and writes only the differences
+ *   verify/               compares a source with its copy, independently of sync/
  */
 export { isBlobPart, readHeader } from './blobs.ts';
 export { openDatabase, readDatabase, salvageOf } from './database.ts';
@@ -27,9 +28,11 @@ export {
   type SourcePages,
 } from './item.ts';
 export { parseMetadata, type ConnectRequest } from './connect/metadata.ts';
+export { recordImportTime } from './import-times.ts';
 export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';
 export { openFile, openStream } from './source.ts';
 export { syncItems, type Differences } from './sync/pass.ts';
 export { encodeItems, formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';
 export { openUrl } from './url-source.ts';
+export { verifyItems, type Verdict, type VerifyOptions } from './verify/verify.ts';

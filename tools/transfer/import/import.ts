@@ -8,6 +8,7 @@ import type { Chunk } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
+import { recordImportTime } from '../import-times.ts';
 import { describe, type Message, type Notes, type Pages, type Source } from '../item.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated, hasNoKey } from './existing.ts';
@@ -50,7 +51,7 @@ export async function importItems(
   database: Database,
   options: ImportOptions,
 ): Promise<void> {
-  await new Import(source, database, options).run();
+  await recordImportTime(database, options, () => new Import(source, database, options).run());
 }
 
 class Import {

@@ -45,7 +45,7 @@ export class HeldMessages {
   readonly #database: Database;
   readonly #nowMs: number;
   readonly #unmatched = new Set<Held>();
-  /** By hash and due time. The last of each list is matched first. */
+  /** By hash, due time and retries. The last of each list is matched first. */
   readonly #candidates = new Map<string, Held[]>();
   /** For each queue and ordering key, the position of the last match; infinite once a message was missing. */
   readonly #positions = new Map<string, number>();
@@ -72,7 +72,7 @@ export class HeldMessages {
           const hash = hashOf({ topic, payload, orderingKey, keysIfUndelivered });
           const position = messages.#unmatched.size;
           const held = { topic, id: hexOf(id), hash, position, isTick: tickMs !== undefined };
-          const name = messages.#nameOf(hash, dueMs);
+          const name = messages.#nameOf(hash, dueMs, retries?.backoffMs ?? []);
           const equal = messages.#candidates.get(name) ?? [];
           equal.push(held);
           messages.#candidates.set(name, equal);
@@ -134,8 +134,8 @@ export class HeldMessages {
   }
 
   /** A new message joins the end of its ordering key, so all that follow it in the source must be enqueued again. */
-  #take({ topic, orderingKey, dueMs }: Message, hash: bigint): Held | undefined {
-    const equal = this.#candidates.get(this.#nameOf(hash, dueMs));
+  #take({ topic, orderingKey, dueMs, backoffMs }: Message, hash: bigint): Held | undefined {
+    const equal = this.#candidates.get(this.#nameOf(hash, dueMs, backoffMs));
     let held = equal?.pop();
     if (orderingKey === undefined) return held;
     const sequence = `${topic} ${orderingKey}`;
@@ -191,8 +191,8 @@ export class HeldMessages {
   }
 
   /** All past times are alike. */
-  #nameOf(hash: bigint, dueMs: number): string {
-    return `${hash.toString(32)} ${dueMs > this.#nowMs ? dueMs : 0}`;
+  #nameOf(hash: bigint, dueMs: number, backoffMs: readonly number[]): string {
+    return `${hash.toString(32)} ${dueMs > this.#nowMs ? dueMs : 0} ${backoffMs.join()}`;
   }
 }
 
