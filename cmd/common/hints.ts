@@ -40,10 +40,10 @@ const readOnlyCommands: ReadonlySet<string> = new Set([
 /** The flags that neither confirm, force nor widen what a command changes, and that delete nothing. */
 const harmlessFlags: ReadonlySet<string> = new Set(
   `--algorithm --at --audience --base-port --config --console-port --cors-origins --days --decimal --delay --depth --dir
-  --dry-run --encoding --encrypt-to --exactly-once --field --format --from-file --group --groups --help --identity --key
-  --label --leading-parts --max-in-flight --no-console --no-wait --nodes --on --ordering-key --print-config --read-only
-  --region --regions --san --seed --separator --source-token-file --source-wait --time-zone --topic --type --unique
-  --verify --wait --where`.split(/\s+/),
+  --dry-run --encoding --encrypt-to --exactly-once --expiry-field --field --format --from-file --group --groups --help --identity --key
+  --label --leading-parts --max-in-flight --no-console --no-wait --nodes --on --ordering-key --print-config --quoting
+  --read-only --records --region --regions --san --seed --separator --source-token-file --source-wait --time-zone --topic --type
+  --unique --value-field --verify --wait --where`.split(/\s+/),
 );
 
 /** These settings remove a member, or begin a new cluster. */

@@ -4,7 +4,6 @@ import type * as Yaml from 'yaml';
 import { suggest } from '../../base/suggest.ts';
 import { parseChoice } from '../input/choice.ts';
 import type { Parsed } from '../input/parsed.ts';
-import { notUtf8 } from '../input/text.ts';
 
 /** A key without a value has the empty text. */
 type FileSetting = { readonly line: number; readonly text: Parsed<string> };
@@ -103,8 +102,7 @@ function readValue(name: string, node: unknown, document: Yaml.Document): Parsed
     ? value.items.map((pair) => [textOf(pair.key), textOf(pair.value)])
     : (isSeq(value) ? value.items : [value]).map((item) => [textOf(item)]);
   if (rows.flat().includes(undefined)) return { problem: 'must be a single value' };
-  const text = rows.map((row) => row.join('=')).join(',');
-  return text.includes('\uFFFD') ? { problem: notUtf8 } : { value: text };
+  return { value: rows.map((row) => row.join('=')).join(',') };
 }
 
 /** Loaded lazily, because its seventy modules would slow the start of every command. */

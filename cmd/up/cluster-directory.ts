@@ -19,7 +19,7 @@ import type { ClusterShape, NodePlan } from '../../tools/launcher/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { ignoreInGit } from '../common/git-ignore.ts';
 import { valueOf } from '../input/parsed.ts';
-import { decodeLeniently } from '../input/text.ts';
+import { decodeLines } from '../input/text.ts';
 import { decodeShape, encodeShape, tokenPathIn } from './plan.ts';
 import { rotateLog } from './node-logs.ts';
 import { describeUsedPorts } from './used-ports.ts';
@@ -128,7 +128,7 @@ export class ClusterDirectory {
   #readToken(): string | undefined {
     const path = tokenPathIn(this.#path);
     if (!existsSync(path)) return undefined;
-    return tokenLinesOf(valueOf(path, decodeLeniently(readFileSync(path))))[0] ?? '';
+    return tokenLinesOf(valueOf(path, decodeLines(readFileSync(path))))[0] ?? '';
   }
 
   /** In the user's project, .gitignore itself is for the user to commit. */

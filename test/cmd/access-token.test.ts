@@ -59,7 +59,7 @@ test('all nodes derive the same id for a token, and the id is not part of its ha
 test('a token file decodes to the same token in any encoding', async () => {
   const utf16 = Buffer.from('\uFEFFabc\r\n', 'utf16le');
   const texts = ['\uFEFFabc\n', '\nabc\n\n', 'abc \t\r\n'].map((text) => Buffer.from(text));
-  for (const content of [...texts, utf16, utf16.subarray(2), Buffer.from(utf16).swap16()]) {
+  for (const content of [...texts, utf16, Buffer.from(utf16).swap16()]) {
     expect(await read(content)).toBe('abc');
   }
 });

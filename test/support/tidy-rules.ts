@@ -204,7 +204,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   rpc: ['@grpc/grpc-js'],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
-  'tools/transfer': ['csv-parse', 'libsql'],
+  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'libsql'],
   'tools/console/server': ['@hono/node-server', 'hono', 'valibot'],
   'tools/console/ui': [
     '@tanstack/react-query',
@@ -378,13 +378,13 @@ function componentOf(path: string): string {
   return nested.exec(path)?.[0] ?? path.split('/')[0] ?? '';
 }
 
-/** Across components, only an index.ts, base, protos, or what a small client needs of api may be imported. */
+/** Across components, only an index.ts, base, protos, the options of files, or what a small client needs of api may be imported. */
 export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
     if (kind !== 'relative' || ['test', 'scripts', '.'].includes(folder)) return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
-      /^client\/web\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
+      /^client\/web\.ts$|^tools\/transfer\/format\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
         target,
       );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;
@@ -564,7 +564,7 @@ const foreignMatches: Readonly<Record<string, readonly [count: number, source: s
   'storage/engine/level-errors.ts': [2, 'LevelDB'],
   'storage/kv/validation/record-checks.ts': [1, 'the character set of a stored text'],
   'storage/kv/schedule/cron.ts': [1, 'croner'],
-  'tools/transfer/ndjson/reader.ts': [1, 'V8'],
+  'tools/transfer/json/record.ts': [1, 'V8'],
 };
 
 /** Finds code that depends on the words of a message. It recognizes a message by the name of its variable. */

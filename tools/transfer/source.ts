@@ -1,4 +1,4 @@
-/** Opens a file or stream, and tells its format from its content. */
+/** Opens a file or stream. Its format is the given one, else that of its signature, else that of its name. */
 import { createReadStream, createWriteStream, statSync, type ReadStream } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { pipeline as connect, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
-import { chooseReader, type Reader } from './documents/reader.ts';
+import type { Reader } from './documents/reader.ts';
 import { requireNoRepeats } from './documents/repeats.ts';
 import { invalidSource, TransferError } from './errors.ts';
 import { overlaps } from './indexes.ts';
@@ -20,23 +20,24 @@ import {
   type SourcePages,
   type Source,
 } from './item.ts';
-import type { Format, TextOptions } from './format.ts';
-import { readNdjson } from './ndjson/reader.ts';
+import { flagOf, formatOfName, textOptionNames, type FileOptions, type Format } from './format.ts';
 import { Scratch } from './scratch.ts';
 
 /** Enough for the title and the header of a table. */
 const headBytes = 64 * 1024;
 const backupAdvice = 'a Kvorum backup is read by kvorum backup restore';
 
-export type SourceOptions = TextOptions & {
-  readonly format?: Format | undefined;
+export type SourceOptions = FileOptions & {
+  /** The name that shows the format, if the file is a copy. */
+  readonly fileName?: string | undefined;
   /** Empty selects all entries, the messages and the schedules. */
   readonly prefix: Uint8Array;
   readonly notes: Notes;
 };
 
 /** Like the other functions here, rejects with `TransferError`. */
-export async function openFile(given: string, options: SourceOptions): Promise<Source> {
+export async function openFile(given: string, chosen: SourceOptions): Promise<Source> {
+  const options = { ...chosen, fileName: chosen.fileName ?? given };
   const stats = await stat(given).catch((error: unknown) => {
     throw invalidSource(`it can't be read: ${briefReasonOf(error)}`);
   });
@@ -49,14 +50,9 @@ export async function openFile(given: string, options: SourceOptions): Promise<S
   if (reader === 'sqlite' && content.isCompressed)
     return await openCopy(content, async (copy) => await openSqlite(path, copy, options));
   await content.end();
-  if (reader === 'sqlite') return await openSqlite(path, path, options);
-  if (reader !== 'ndjson') return openText(path, path, reader, options);
-  const { begin, position } = watchReads(path);
-  const read = async function* (): SourcePages {
-    const { head, bytes } = await begin();
-    yield* select(readNdjson(head, bytes, options.notes), options);
-  };
-  return { name: path, isRepeatable: true, read, position, close: () => undefined };
+  return await (reader === 'sqlite'
+    ? openSqlite(path, path, options)
+    : openText(path, path, reader, options));
 }
 
 export async function openStream(
@@ -66,30 +62,28 @@ export async function openStream(
 ): Promise<Source> {
   const content = await unpack(stream);
   const reader = await findReader(content, options);
-  if (reader !== 'ndjson') {
-    return await openCopy(content, async (copy) =>
-      reader === 'sqlite'
-        ? await openSqlite(name, copy, options)
-        : openText(name, copy, reader, options),
-    );
-  }
-  const read = (): SourcePages =>
-    select(readNdjson(content.head, content.bytes, options.notes), options);
+  if (reader === 'sqlite')
+    return await openCopy(content, async (copy) => await openSqlite(name, copy, options));
+  if (!reader.isStreamed)
+    return await openCopy(content, async (copy) => await openText(name, copy, reader, options));
+  const read = (): SourcePages => select(reader.read(content.bytes), options);
   return { name, isRepeatable: false, read, close: () => undefined };
 }
 
-/** JSON or CSV. Yields nothing before the whole file is known to be well formed, and to repeat no key. */
-function openText(name: string, path: string, reader: Reader, options: SourceOptions): Source {
+/** Unless the reader is streamed, reads the whole file first: it must be well formed, and repeat no key. */
+async function openText(
+  name: string,
+  path: string,
+  reader: Reader,
+  options: SourceOptions,
+): Promise<Source> {
   const { begin, position } = watchReads(path);
-  const readOnce = async function* (): SourcePages {
-    yield* select(reader((await begin()).bytes), options);
-  };
-  let check: Promise<void> | undefined;
   const read = async function* (): SourcePages {
-    await (check ??= requireNoRepeats(readOnce));
-    yield* readOnce();
+    yield* select(reader.read((await begin()).bytes), options);
   };
-  return { name, isRepeatable: true, hasNoQueues: true, read, position, close: () => undefined };
+  if (!reader.isStreamed) await requireNoRepeats(read);
+  const hasNoQueues = !reader.hasQueues();
+  return { name, isRepeatable: true, hasNoQueues, read, position, close: () => undefined };
 }
 
 /** `begin` reads the file from its start. The position counts stored bytes, which may be compressed. */
@@ -152,28 +146,30 @@ async function* select(pages: SourcePages, { prefix, notes }: SourceOptions): So
 async function findReader(
   { head, end }: Content,
   options: SourceOptions,
-): Promise<Reader | 'sqlite' | 'ndjson'> {
+): Promise<Reader | 'sqlite'> {
   try {
-    if (!isSqlite(head, options)) return (await chooseReader(head, options)) ?? 'ndjson';
-    const { key, type, encoding, separator, decimal } = options;
-    if ((key ?? type ?? encoding ?? separator ?? decimal) === undefined) return 'sqlite';
-    throw invalidSource(
-      'it is a SQLite file, but --key, --type, --encoding, --separator and --decimal apply only to JSON and CSV',
-    );
+    const format = formatOf(head, options);
+    if (format !== 'sqlite') {
+      const { textReader } = await import('./documents/reader.ts');
+      return await textReader(head, { ...options, format });
+    }
+    const given = textOptionNames.find((name) => options[name] !== undefined);
+    if (given === undefined) return 'sqlite';
+    throw invalidSource(`it is a SQLite file, but ${flagOf(given)} applies only to JSON and CSV`);
   } catch (error) {
     await end();
     throw error;
   }
 }
 
-/** Throws if the content is neither that nor text. */
-function isSqlite(head: Buffer, { format }: SourceOptions): boolean {
+/** Returns undefined for text whose name shows no format. Throws if the file has a signature of another kind. */
+function formatOf(head: Buffer, { format, fileName = '' }: SourceOptions): Format | undefined {
   const text = head.toString('latin1');
   if (/^(?:kvorum-backup\n|age-encryption\.org\/)/.test(text)) {
     throw invalidSource(`it is a backup or encrypted; ${backupAdvice}`);
   }
-  if (format !== undefined) return format === 'sqlite';
-  if (text.startsWith('SQLite format 3\0')) return true;
+  if (format !== undefined) return format;
+  if (text.startsWith('SQLite format 3\0')) return 'sqlite';
   const start = head.toString('hex', 0, 4);
   if (/^377f068[23]/.test(start))
     throw invalidSource('it is the log of a SQLite file; name that file, without -wal');
@@ -185,7 +181,11 @@ function isSqlite(head: Buffer, { format }: SourceOptions): boolean {
   if (/^(?:504b0304|28b52ffd|fd377a58|425a68)/.test(start)) {
     throw invalidSource('it is compressed, but not with gzip; unpack it first');
   }
-  return false;
+  const named = formatOfName(fileName);
+  if (named !== 'sqlite') return named;
+  throw invalidSource(
+    'it has the name of a SQLite file, but not the signature; if it is text, choose its format in --format',
+  );
 }
 
 /** `bytes` includes `head`. `end` releases the stream, if `bytes` is not read. */

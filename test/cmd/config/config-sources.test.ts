@@ -71,7 +71,6 @@ test.each([
   ['initial_cluster: a', 'a'],
   ['initialCluster: a', 'a'],
   ['name: &n a\ninitial-cluster: [*n]', 'a'],
-  ['initial-cluster: a # caf\uFFFD', 'a'],
 ])('in YAML %s is the text %s', (yaml, text) => {
   expect(reader({ yaml }).read('initial-cluster', asIs)).toBe(text);
 });
@@ -90,7 +89,6 @@ test.each([
   ['name: a\ndata: [::1]:4512', 'line 2: not valid YAML: put an IPv6 address in quotes'],
   ['name: a\ndata:b\nlog-level: c', 'line 2: not valid YAML: write a setting as "name: value"'],
   ['name: a\n---\nname: b', 'line 2: not valid YAML: a second document'],
-  ['name: a\ndata: donn\uFFFDes', 'data (file c.yaml, line 2): is not UTF-8'],
   ['name: a\ndata:\u00A0b', 'line 2: not valid YAML: the colon is followed by a no-break space'],
   ['data: 01', 'is ambiguous; quote it as "01" or "1"'],
   ['data-dir: d', 'did you mean data?'],

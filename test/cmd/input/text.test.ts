@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeLeniently, decodeText } from '../../../cmd/input/text.ts';
+import { decodeLines, decodeText } from '../../../cmd/input/text.ts';
 
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 
@@ -15,11 +15,10 @@ test('text with a byte order mark is decoded exactly', async () => {
   );
 });
 
-test('UTF-16 without a mark is recognized, and UTF-8 with a few zero bytes is not taken for it', () => {
-  const value = 'café Ω\r\n';
-  expect(decodeText(utf16(value))).toEqual({ value });
-  expect(decodeText(utf16(value).swap16())).toEqual({ value });
-  expect(decodeText(Buffer.from('abc\0def\0'))).toEqual({ value: 'abc\0def\0' });
+test('UTF-16 without a mark is refused, unless the text may have zero bytes', () => {
+  for (const bytes of [utf16('abc'), utf16('abc').swap16()])
+    expect(decodeText(bytes)).toHaveProperty('problem', expect.stringContaining('byte order mark'));
+  expect(decodeText(Buffer.from('a\0b\0'), { allowsNul: true })).toEqual({ value: 'a\0b\0' });
 });
 
 test.each([
@@ -30,7 +29,8 @@ test.each([
   expect(decodeText(bytes)).toHaveProperty('problem', expect.stringContaining(cause));
 });
 
-test('lenient decoding marks stray bytes, and unifies line ends and joined files', () => {
-  expect(decodeLeniently(Buffer.from('# é\r\na\r', 'latin1'))).toEqual({ value: '# \uFFFD\na\n' });
-  expect(decodeLeniently(Buffer.from('\uFEFFa\n\uFEFFb'))).toEqual({ value: 'a\nb' });
+test('a file of lines has no stray bytes, and any line ends', () => {
+  expect(decodeLines(Buffer.from('# é', 'latin1'))).toHaveProperty('problem');
+  expect(decodeLines(Buffer.from('# é\r\na\r'))).toEqual({ value: '# é\na\n' });
+  expect(decodeLines(Buffer.from('\uFEFFa\n\uFEFFb'))).toEqual({ value: 'a\nb' });
 });

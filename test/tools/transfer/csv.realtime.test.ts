@@ -6,7 +6,7 @@ import { encodeKey } from '../../../api/model/index.ts';
 import { deserialize, serialize } from '../../../api/values/index.ts';
 import { readRows } from '../../../tools/transfer/csv/rows.ts';
 import { writeCsv } from '../../../tools/transfer/csv/writer.ts';
-import { readText } from '../../../tools/transfer/documents/text.ts';
+import { decodeText } from '../../../tools/transfer/documents/text.ts';
 import { chunksOf, collect, readEntries, readPairs } from './fixtures.ts';
 
 const key = 'users/{id}';
@@ -146,7 +146,7 @@ test('any rows and their lines read back, in chunks of any size', async () => {
         return { line, cells };
       });
       const bytes = Buffer.from(text);
-      const chunks = readText(bytes, chunksOf(bytes, chunkBytes), undefined);
+      const chunks = decodeText(chunksOf(bytes, chunkBytes));
       expect((await collect(readRows(chunks, commas))).slice(1)).toEqual(expected);
     }),
     { seed: 1, numRuns: 200 },

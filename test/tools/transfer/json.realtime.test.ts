@@ -4,8 +4,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { requireNoRepeats } from '../../../tools/transfer/documents/repeats.ts';
-import { readText } from '../../../tools/transfer/documents/text.ts';
-import { splitJson } from '../../../tools/transfer/json/splitter.ts';
+import { decodeText } from '../../../tools/transfer/documents/text.ts';
+import { selectRecords } from '../../../tools/transfer/json/select.ts';
 import { openStream } from '../../../tools/transfer/source.ts';
 import { chunksOf, collect, readEntries, readPairs, typedLine } from './fixtures.ts';
 
@@ -17,6 +17,7 @@ const pairs = [
   [['users', 'é😀'], { name: 'a "]}\\' }],
   [['users', 42], 5n],
 ];
+const selection = { records: undefined, hasEntries: true, notes: new Set<string>() };
 const array = JSON.stringify(entries, null, 2);
 
 test.each([
@@ -24,6 +25,7 @@ test.each([
   ['an array on one line', JSON.stringify(entries)],
   ['UTF-16 with CRLF', Buffer.from(`\uFEFF${array.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['gzip', gzipSync(array)],
+  ['joined files', entries.map((it) => `\uFEFF[${JSON.stringify(it)}]`).join('')],
   [
     'a listing',
     `{"entries":[\n${entries.map((it) => JSON.stringify(it)).join(',\n')}\n],"cursor":""}\n`,
@@ -42,7 +44,9 @@ test.each([
 
 test('reads typed entries in an array, and a line with a field "entries" as NDJSON', async () => {
   expect(await readPairs(`[${typedLine(1)}]`)).toEqual([[['n', 1], 1]]);
-  expect(await readPairs('{"entries":[],"key":["a"],"value":1}')).toEqual([[['a'], 1]]);
+  expect(await readPairs('{"entries":[],"key":["a"],"value":1}', { format: 'ndjson' })).toEqual([
+    [['a'], 1],
+  ]);
 });
 
 test.each([
@@ -70,12 +74,11 @@ test('finds any records and their lines, in chunks of any size', async () => {
         const list = `[${end}${texts.join(`,${end}`)}]`;
         const bytes = Buffer.from(isListing ? `{"entries": ${list},"cursor":"]"}` : list);
         const found = await collect(
-          splitJson(readText(bytes, chunksOf(bytes, chunkBytes), undefined), isListing),
+          selectRecords(decodeText(chunksOf(bytes, chunkBytes)), selection),
         );
-        expect(found.map(({ text, line }) => [text, line])).toEqual([
-          ...texts.map((text, at) => [text, at + 2]),
-          ...(isListing ? [['{"entries": [],"cursor":"]"}', 1]] : []),
-        ]);
+        expect(found.map(({ text, line }) => [text, line])).toEqual(
+          texts.map((text, at) => [text, at + 2]),
+        );
       },
     ),
     { seed: 1, numRuns: 100 },
@@ -93,6 +96,7 @@ const first = '[\n{"key":["a"],"value":1}';
 test.each([
   [`${first},\n]`, 'line 3, column 1: a comma before ] is not allowed'],
   [`${first}\n{}]`, 'line 3, column 1: expected a comma or ], but found {'],
+  [`${first},\n // more\n]`, 'line 3, column 2: JSON has no comments'],
   [`${first},\n 5]`, 'line 3, column 2: expected an object'],
   [`${first},\n {"key":["b"],\n"value":x}]`, 'line 4, column 9: unexpected x'],
   [`${first},\n {"id":1}]`, 'name a key such as users/{id} in --key'],
@@ -100,7 +104,10 @@ test.each([
     `${first},\n {"key":["a"],"value":2}]`,
     'line 3: the key ["a"] is repeated: it is first on line 2',
   ],
-  ['{"entries":[]}\n{"key":["a"],"value":1}', 'line 2, column 1: this object has no array'],
+  [
+    '{"entries":[]}\n{"key":["a"],"value":1}',
+    'line 2, column 23: the object that ends here has no array',
+  ],
 ])('refuses %j', async (content, problem) => {
   await expect(readEntries(content)).rejects.toThrow(problem);
 });
@@ -111,7 +118,9 @@ const endless = function* () {
 };
 
 test('stops at a record that does not end', async () => {
-  await expect(collect(splitJson(Readable.from(endless()), false))).rejects.toThrow('does not end');
+  await expect(collect(selectRecords(Readable.from(endless()), selection))).rejects.toThrow(
+    'does not end',
+  );
 });
 
 test.each([
@@ -164,7 +173,7 @@ test.each([
   ['', { key: 'users/{id' }, 'encloses no name'],
   ['', { key: 'users//{id}' }, 'has an empty part'],
   ['', { key: 'users/#{id}' }, 'give the field that type'],
-  ['', { separator: ';' }, 'apply only to CSV'],
+  ['', { separator: ';' }, '--separator does not apply to json'],
   ['', { encoding: 'klingon' }, 'is unknown'],
 ])('refuses the document %s with %j', async (line, options, problem) => {
   await expect(readEntries(`{"id":1}\n${line}`, { key: 'u/{id}', ...options })).rejects.toThrow(
@@ -175,15 +184,14 @@ test.each([
 test('a stream yields nothing if its last key is repeated', async () => {
   const ids = [...Array.from({ length: 20_000 }).keys(), 3];
   const stream = chunksOf(Buffer.from(ids.map((id) => `{"id":${id}}\n`).join('')), 1000);
-  const source = await openStream('-', stream, {
+  const opening = openStream('-', stream, {
     key: '{id}',
     prefix: new Uint8Array(),
     notes: new Set(),
   });
-  await expect(source.read()[Symbol.asyncIterator]().next()).rejects.toThrow(
+  await expect(opening).rejects.toThrow(
     'line 20001: the key [3] is repeated: it is first on line 4',
   );
-  source.close();
 });
 
 const check = async (ids: number[]) => {

@@ -140,7 +140,7 @@ test.each([
   ['CR', text.replaceAll('\n', '\r')],
   ['no final newline', text.trimEnd()],
   ['UTF-16LE', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['UTF-16BE without a mark', Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-16BE', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
   ['gzip', gzipSync(text)],
 ])('reads %s, in pieces of any size', async (_, content) => {
   const expected = await read(text);

@@ -7,7 +7,6 @@ import { decodeKey } from '../../../api/model/index.ts';
 import { formatKey, valueToJson } from '../../../api/tagged-json/index.ts';
 import type { FieldType } from '../documents/types.ts';
 import type { Entry, Notes, SourcePages } from '../item.ts';
-import { readLines } from '../ndjson/lines.ts';
 import { isFields } from '../ndjson/typed-reader.ts';
 import { Scratch } from '../scratch.ts';
 import { expiryColumn, formatColumn, keyColumn, protect, valueColumn } from './columns.ts';
@@ -43,8 +42,11 @@ export async function* writeCsv(pages: SourcePages, notes: Notes): AsyncGenerato
       const cells = new Map<string, unknown>(row);
       return formatRow(columns.map(({ name, type }) => formatCell(cells.get(name), type)));
     };
-    for await (const { lines } of readLines(Buffer.from('[['), createReadStream(scratch.path))) {
-      const rows = lines.filter((line) => line !== '').map(formatLine);
+    let rest = '';
+    for await (const chunk of createReadStream(scratch.path, 'utf8')) {
+      const lines = `${rest}${String(chunk)}`.split('\n');
+      rest = lines.pop() ?? '';
+      const rows = lines.map(formatLine);
       if (rows.length > 0) yield Buffer.from(rows.join(''));
     }
   } finally {

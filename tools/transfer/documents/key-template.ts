@@ -66,7 +66,11 @@ function toPart(name: string, value: unknown): KeyPart {
     throw new RangeError(`"${name}" has a lone surrogate, which a key cannot hold`);
   if (typeof value === 'string' || typeof value === 'number') return value;
   if (typeof value === 'bigint' || typeof value === 'boolean') return value;
-  throw new RangeError(`"${name}" is not text, a number, a bigint or a boolean, as a key needs`);
+  const advice =
+    value instanceof Date ? 'give it the type text in --type' : 'name another field in --key';
+  throw new RangeError(
+    `"${name}" is not text, a number, a bigint or a boolean, as a key needs; ${advice}`,
+  );
 }
 
 function invalid(text: string, problem: string): TransferError {

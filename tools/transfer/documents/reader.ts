@@ -1,68 +1,106 @@
-/** Chooses the reader of a text file, from its start and the user's options. */
-import { invalidSource } from '../errors.ts';
+/** Puts together the reader of a text file, from its format and the user's options. */
+import { invalidSource, TransferError } from '../errors.ts';
+import { declarationOf, flagOf, textOptionNames } from '../format.ts';
 import type { Format, TextOptions } from '../format.ts';
-import { shorten, type Notes, type SourcePages } from '../item.ts';
+import type { Notes, Pages, SourcePages } from '../item.ts';
 import { readDocuments } from '../json/documents.ts';
 import { readEntries } from '../json/entries.ts';
-import { KeyTemplate } from './key-template.ts';
-import { previewOf, readText } from './text.ts';
-import { parseTypes } from './types.ts';
+import type { JsonRecord } from '../json/record.ts';
+import { Dialect } from '../ndjson/dialect.ts';
+import { splitLines } from '../ndjson/lines.ts';
+import { parseLayout, type Layout } from './layout.ts';
+import { decodeText } from './text.ts';
 
-export type Reader = (bytes: AsyncIterable<Uint8Array>) => SourcePages;
+export type Reader = {
+  readonly read: (bytes: AsyncIterable<Uint8Array>) => SourcePages;
+  /** NDJSON of entries may repeat a key, and is imported as it arrives. */
+  readonly isStreamed: boolean;
+  /** Whether the file would have the messages of its database. Unless it is streamed, that is known after a read. */
+  readonly hasQueues: () => boolean;
+};
 
-type Options = TextOptions & { readonly format?: Format | undefined; readonly notes: Notes };
+type TextFormat = Exclude<Format, 'sqlite'>;
+type Options = TextOptions & { readonly format: TextFormat | undefined; readonly notes: Notes };
 
-/** Returns undefined for NDJSON of entries, which needs no options and is read as it arrives. */
-export async function chooseReader(head: Buffer, options: Options): Promise<Reader | undefined> {
-  const { format, notes } = options;
-  const key = options.key === undefined ? undefined : new KeyTemplate(options.key);
-  const types = parseTypes(options.type ?? '');
-  const encoding = parseEncoding(options.encoding);
-  const preview = previewOf(head, encoding);
-  const start = preview.trimStart();
-  const textOf = (bytes: AsyncIterable<Uint8Array>): AsyncIterable<string> =>
-    readText(head, bytes, encoding);
-  if (format === 'csv' || (format === undefined && isTable(start, options))) {
-    const { tableReader } = await import('../csv/reader.ts');
-    const read = tableReader(preview, { ...options, key, types });
-    return (bytes) => read(textOf(bytes));
-  }
-  if (options.separator !== undefined || options.decimal !== undefined)
-    throw invalidSource('it is JSON, but --separator and --decimal apply only to CSV');
-  if (key !== undefined) return (bytes) => readDocuments(textOf(bytes), key, types);
-  if (types.size > 0) throw invalidSource('--type applies only to documents, which need --key');
-  const isLines = format === 'ndjson' || (format === undefined && isNdjson(start));
-  if (isLines && encoding === undefined) return undefined;
-  return (bytes) => readEntries(textOf(bytes), { isListing: isListing(start), notes });
-}
-
-/** Text that begins like JSON, or like a comment or a Markdown fence before JSON, gets JSON's errors. */
-function isTable(start: string, { key, separator }: TextOptions): boolean {
-  if (/^(?:$|\{|\[\s*(?:[[\]{"\d]|$)|(?:\/[/*]|```|#).*\s+[[{])/.test(start)) return false;
-  return key !== undefined || separator !== undefined || /[,;\t|]|\$key/.test(start);
-}
-
-function isNdjson(start: string): boolean {
-  return !/^(?:\[|\{\s*[\r\n])/.test(start) && !isListing(start);
-}
-
-/** The output of `kvorum kv list --output json`, whose fields a program may have reordered. */
-function isListing(start: string): boolean {
-  if (!/^\{\s*(?:"\w+"\s*:\s*(?:"[^"]*"|\d+)\s*,\s*)*"entries"\s*:\s*\[/.test(start)) return false;
-  try {
-    // An entry may have further fields of any name.
-    return !('key' in Object(JSON.parse(start.split(/[\r\n]/, 1).join(''))));
-  } catch {
-    return true;
-  }
-}
-
-function parseEncoding(label: string | undefined): string | undefined {
-  try {
-    return label === undefined ? undefined : new TextDecoder(label).encoding;
-  } catch {
+/** `head` is the start of the file. Rejects with `TransferError`, as the reader does. */
+export async function textReader(head: Buffer, options: Options): Promise<Reader> {
+  const layout = parseLayout(options);
+  const preview = (await decodeText([head], options.encoding).next()).value ?? '';
+  if (preview.slice(0, 2).includes('\0')) {
     throw invalidSource(
-      `"${shorten(label ?? '')}" in --encoding is unknown; name one such as windows-1252, macintosh or shift_jis`,
+      'it begins with a zero byte; for UTF-16 without a byte order mark, name utf-16le or utf-16be in --encoding, and save UTF-32 as UTF-8',
     );
   }
+  const apparent = formatOfStream(preview);
+  const format = options.format ?? apparent;
+  const kind = format === 'csv' ? 'csv' : 'json';
+  // A wrong format fails with a puzzling error, such as one about the syntax of JSON in a table.
+  const isDoubtful =
+    (kind === 'csv') !== (apparent === 'csv') ||
+    (options.format === undefined && /^\s*[[{][^"[{]/.test(preview));
+  const explain = (error: unknown): unknown =>
+    isDoubtful && error instanceof TransferError
+      ? invalidSource(`${error.message}; it was read as ${format}, unless --format names another`)
+      : error;
+  try {
+    const stray = textOptionNames.find(
+      (name) => options[name] !== undefined && (declarationOf(name).only ?? kind) !== kind,
+    );
+    if (stray !== undefined) {
+      throw invalidSource(
+        `${flagOf(stray)} does not apply to ${format}; if that is not its format, name the format in --format`,
+      );
+    }
+    const reader = await readerOf(format, preview, layout);
+    const read = async function* (bytes: AsyncIterable<Uint8Array>): SourcePages {
+      try {
+        yield* reader.read(decodeText(bytes, options.encoding));
+      } catch (error) {
+        throw explain(error);
+      }
+    };
+    return { ...reader, read };
+  } catch (error) {
+    throw explain(error);
+  }
+}
+
+/** For a pipe, which has no name. Each line of an export begins with its key, and other JSON with a bracket. */
+function formatOfStream(preview: string): TextFormat {
+  if (/^\s*(?:\{"key":|$)/.test(preview)) return 'ndjson';
+  return /^\s*[[{]/.test(preview) ? 'json' : 'csv';
+}
+
+async function readerOf(
+  format: TextFormat,
+  preview: string,
+  layout: Layout,
+): Promise<Omit<Reader, 'read'> & { read: (text: AsyncIterable<string>) => SourcePages }> {
+  const withoutQueues = { isStreamed: false, hasQueues: (): boolean => false };
+  if (format === 'csv') {
+    const { tableReader } = await import('../csv/reader.ts');
+    return { ...withoutQueues, read: tableReader(preview, layout) };
+  }
+  const { key, records, notes } = layout;
+  const isLines = format === 'ndjson' && records === undefined;
+  const recordsOf = async function* (text: AsyncIterable<string>): Pages<JsonRecord> {
+    if (isLines) {
+      yield* splitLines(text);
+      return;
+    }
+    const { selectRecords } = await import('../json/select.ts');
+    yield* selectRecords(text, { records, hasEntries: key === undefined, notes });
+  };
+  if (key !== undefined)
+    return { ...withoutQueues, read: (text) => readDocuments(recordsOf(text), key, layout) };
+  if (layout.types.size > 0 || layout.timeZone !== undefined) {
+    const flag = layout.types.size > 0 ? '--type' : '--time-zone';
+    throw invalidSource(`${flag} applies only to documents, which need --key`);
+  }
+  let dialect: Dialect | undefined;
+  return {
+    read: (text) => readEntries(recordsOf(text), (dialect = new Dialect(notes)), notes),
+    isStreamed: isLines,
+    hasQueues: () => isLines || dialect?.isTyped === true,
+  };
 }

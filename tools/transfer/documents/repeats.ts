@@ -1,5 +1,5 @@
 /** Finds a key that occurs twice in a file of any size. The digests of the keys wait in a temporary file. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { appendFile, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { invalidSource } from '../errors.ts';
@@ -24,7 +24,7 @@ export async function requireNoRepeats(
     let count = 0;
     for await (const entries of entriesOf(read())) {
       const digests = entries.map(({ key }) =>
-        createHash('sha256').update(key).digest().subarray(0, digestBytes),
+        hash('sha256', key, 'buffer').subarray(0, digestBytes),
       );
       await appendFile(scratch.path, Buffer.concat(digests));
       count += entries.length;

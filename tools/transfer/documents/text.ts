@@ -1,49 +1,52 @@
-/** Decodes a file in chunks. */
+/** Turns the bytes of a file into text. */
+import { getBOMEncoding, normalizeEncoding, TextDecoder } from '@exodus/bytes/encoding.js';
 import { invalidSource } from '../errors.ts';
-import { detectEncoding } from '../ndjson/lines.ts';
+import { shorten } from '../item.ts';
 
-/** `head` is the start of `bytes`. No chunk ends between a CR and its LF. */
-export async function* readText(
-  head: Buffer,
-  bytes: AsyncIterable<Uint8Array>,
-  given: string | undefined,
-): AsyncGenerator<string> {
-  const encoding = encodingOf(head, given);
-  const strict = new TextDecoder(encoding, { fatal: true });
-  // Only this one shows where the invalid bytes are.
-  const lenient = new TextDecoder(encoding);
+/**
+ * The encoding is that of a byte order mark in the first chunk, else `given`, else UTF-8. No chunk of the text ends
+ * between a CR and its LF. Rejects with `TransferError`.
+ */
+export async function* decodeText(
+  bytes: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  given: string = 'utf-8',
+): AsyncGenerator<string, void> {
+  if ((normalizeEncoding(given) ?? 'replacement') === 'replacement') {
+    throw invalidSource(
+      `"${shorten(given)}" in --encoding is unknown; name one such as windows-1252, utf-16le or shift_jis`,
+    );
+  }
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
   let [line, rest] = [1, ''];
-  const decode = (chunk?: Uint8Array): string => {
-    const options = { stream: chunk !== undefined };
-    const text = rest + lenient.decode(chunk, options);
+  const decode = (chunk: Uint8Array, stream: boolean): string => {
+    decoder ??= new TextDecoder(getBOMEncoding(chunk) ?? given, { fatal: true });
+    let text: string;
     try {
-      strict.decode(chunk, options);
+      text = rest + decoder.decode(chunk, { stream });
     } catch {
-      line += countLineEnds(text.slice(0, text.indexOf('\uFFFD')));
+      const { encoding } = decoder;
+      const where = encoding === 'utf-8' ? `line ${line + linesBeforeFault(rest, chunk)}` : 'it';
       throw invalidSource(
-        `line ${line} is not ${encoding.toUpperCase()}; name the file's encoding in --encoding, such as windows-1252 for Excel in Western Europe and the Americas`,
+        `${where} is not ${encoding.toUpperCase()}; name the file's encoding in --encoding, such as windows-1252 for Excel in Western Europe and the Americas`,
       );
     }
-    rest = options.stream && text.endsWith('\r') ? '\r' : '';
+    rest = stream && text.endsWith('\r') ? '\r' : '';
     const whole = text.slice(0, text.length - rest.length);
     line += countLineEnds(whole);
     return whole;
   };
-  for await (const chunk of bytes) yield decode(chunk);
-  yield decode();
-}
-
-/** The start of a file, to recognize its layout. Invalid bytes are left for `readText` to report. */
-export function previewOf(head: Buffer, given: string | undefined): string {
-  return new TextDecoder(encodingOf(head, given)).decode(head, { stream: true });
+  for await (const chunk of bytes) yield decode(chunk, true);
+  yield decode(new Uint8Array(), false);
 }
 
 export function countLineEnds(text: string): number {
   return text.match(/\r\n?|\n/g)?.length ?? 0;
 }
 
-/** A byte order mark is more reliable than the user's choice. */
-function encodingOf(head: Buffer, given: string | undefined): string {
-  const hasMark = /^(?:efbbbf|fffe|feff)/.test(head.toString('hex', 0, 3));
-  return given === undefined || hasMark ? detectEncoding(head) : given;
+/** Only for the message. The first three bytes may end a character of the chunk before. */
+function linesBeforeFault(before: string, chunk: Uint8Array): number {
+  const shown = Buffer.from(chunk)
+    .toString()
+    .replace(/^\uFFFD{1,3}/, '');
+  return countLineEnds(before + shown.slice(0, Math.max(0, shown.indexOf('\uFFFD'))));
 }

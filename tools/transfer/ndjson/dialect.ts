@@ -15,6 +15,8 @@ type Collection = { readonly members: readonly unknown[]; readonly asPlain: () =
 
 /** Reads the values of one file, in order. */
 export class Dialect {
+  /** An entry so far had the format of an export, which is the only one that has messages. */
+  isTyped = false;
   readonly #notes: Notes;
   #first: { readonly line: number; readonly isPlain: boolean } | undefined;
 

@@ -1,70 +1,43 @@
-/** Cuts a stream into lines as editors and shells save them: UTF-8 or UTF-16, and LF, CRLF or CR. */
-import { isUtf8 } from 'node:buffer';
-import { invalidSource } from '../errors.ts';
+/** Finds the records of NDJSON: each line is one. A line ends with LF, CRLF or CR. */
+import type { Pages } from '../item.ts';
+import {
+  hasMoreTokens,
+  invalidAt,
+  recordCharactersMax,
+  recordTokensMax,
+  tooLarge,
+  type JsonRecord,
+} from '../json/record.ts';
 
-/** Far more than the longest line of a value that can be stored. */
-const lineBytesMax = 16 * 1024 * 1024;
-const lineEnd = /\r\n?|\n/;
-const [lf, cr] = [0x0a, 0x0d];
+const jsonAdvice = 'NDJSON has one object on each line; for other JSON, choose json in --format';
 
-export type Lines = { readonly firstNumber: number; readonly lines: readonly string[] };
-
-/** `head` is the start of `bytes`. A byte order mark stays in its line. */
-export async function* readLines(
-  head: Buffer,
-  bytes: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Lines> {
-  const encoding = detectEncoding(head);
-  let firstNumber = 1;
-  let rest: Buffer = Buffer.alloc(0);
-  for await (const chunk of encoding === 'utf-8' ? bytes : toUtf8(bytes, encoding)) {
-    rest = Buffer.concat([rest, chunk]);
-    // A final CR may be half of a CRLF.
-    const end = 1 + Math.max(rest.lastIndexOf(lf), rest.subarray(0, -1).lastIndexOf(cr));
-    const lines = split(rest.subarray(0, end), firstNumber).slice(0, -1);
-    yield { firstNumber, lines };
-    firstNumber += lines.length;
-    rest = rest.subarray(end);
-    if (rest.length > lineBytesMax) {
-      throw invalidSource(
-        `line ${firstNumber} is longer than ${lineBytesMax} bytes; each entry needs a line of its own`,
-      );
+/** No chunk may end between a CR and its LF. */
+export async function* splitLines(chunks: AsyncIterable<string>): Pages<JsonRecord> {
+  let [line, rest, isFirst] = [0, '', true];
+  const recordsOf = (lines: readonly string[]): readonly JsonRecord[] => {
+    const records: JsonRecord[] = [];
+    for (const each of lines) {
+      line += 1;
+      // Also drops a byte order mark: files that were joined with `cat` have one each.
+      const text = each.trim();
+      if (text === '') continue;
+      if (isFirst && /^\[|[,[{]$/.test(text)) throw invalidAt({ line }, jsonAdvice);
+      if (hasMoreTokens(text, recordTokensMax))
+        throw invalidAt({ line }, tooLarge(recordTokensMax, 'tokens'));
+      isFirst = false;
+      records.push({ text, line });
     }
-  }
-  yield { firstNumber, lines: split(rest, firstNumber) };
-}
-
-function split(bytes: Buffer, firstNumber: number): readonly string[] {
-  if (isUtf8(bytes)) return bytes.toString().split(bytes.includes(cr) ? lineEnd : '\n');
-  const lines = bytes.toString('latin1').split(lineEnd);
-  const number = firstNumber + lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')));
-  throw invalidSource(
-    `line ${number} is not UTF-8 (it may be encoded as Windows-1252); save it as UTF-8`,
-  );
-}
-
-/** JSON starts with an ASCII character, which shows the encoding even without a byte order mark. */
-export function detectEncoding(head: Buffer): string {
-  const start = head.toString('hex', 0, 4);
-  if (/^(?:fffe0000|0000feff|..000000|000000(?!00))/.test(start)) {
-    throw invalidSource('it is encoded as UTF-32; save it as UTF-8');
-  }
-  if (/^(?:fffe|..00)/.test(start)) return 'utf-16le';
-  return /^(?:feff|00)/.test(start) ? 'utf-16be' : 'utf-8';
-}
-
-async function* toUtf8(
-  bytes: AsyncIterable<Uint8Array>,
-  encoding: string,
-): AsyncGenerator<Uint8Array> {
-  const decoder = new TextDecoder(encoding, { fatal: true });
-  const decode = (chunk?: Uint8Array): Buffer => {
-    try {
-      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
-    } catch {
-      throw invalidSource('it is not valid UTF-16; save it as UTF-8');
-    }
+    return records;
   };
-  for await (const chunk of bytes) yield decode(chunk);
-  yield decode();
+  for await (const chunk of chunks) {
+    const lines = chunk.split(chunk.includes('\r') ? /\r\n?|\n/ : '\n');
+    lines[0] = rest + (lines[0] ?? '');
+    rest = lines.pop() ?? '';
+    yield recordsOf(lines);
+    if (rest.length > recordCharactersMax) {
+      const problem = `it is longer than ${recordCharactersMax} characters; ${jsonAdvice}`;
+      throw invalidAt({ line: line + 1 }, problem);
+    }
+  }
+  yield recordsOf([rest]);
 }

@@ -1,27 +1,14 @@
-/** Reads NDJSON. A line is in the format of `@deno/kv-utils` (see writer.ts), or in that of `kvorum kv list`. */
+/** Reads one entry, message or definition. It is in the format of `@deno/kv-utils` (see writer.ts), or in that of `kvorum kv list`. */
 import { isCount } from '../../../base/brand.ts';
 import { briefReasonOf } from '../../../base/errors.ts';
 import { decodeKey, encodeKey, type Value } from '../../../api/model/index.ts';
-import {
-  JsonError,
-  keyFromJson,
-  parseJson,
-  valueFromJson,
-} from '../../../api/tagged-json/index.ts';
+import { keyFromJson, valueFromJson } from '../../../api/tagged-json/index.ts';
 import { deserialize } from '../../../api/values/index.ts';
 import { definitionFromJson } from '../definitions.ts';
-import { invalidSource } from '../errors.ts';
-import {
-  shorten,
-  type Definition,
-  type Entry,
-  type Item,
-  type Message,
-  type Notes,
-  type SourcePages,
-} from '../item.ts';
-import { Dialect } from './dialect.ts';
-import { readLines } from './lines.ts';
+import { shorten, type Definition, type Entry, type Item, type Message } from '../item.ts';
+import { adviseOnKeys } from '../json/advice.ts';
+import { hasBareNaN, parseRecord } from '../json/record.ts';
+import type { Dialect } from './dialect.ts';
 import { fromBase64, isFields, keyFromTyped, listOf, readTime, wrong } from './typed-reader.ts';
 import type { Fields } from './typed-reader.ts';
 import { keyToTyped, opaque, valueToTyped } from './typed-writer.ts';
@@ -31,45 +18,11 @@ import { definitionPrefix } from './writer.ts';
 const unixMsMin = 1e11;
 const usualFields = new Set(['key', 'value', 'versionstamp', 'expireAt']);
 
-/** `head` is the start of `bytes`. */
-export async function* readNdjson(
-  head: Buffer,
-  bytes: AsyncIterable<Uint8Array>,
-  notes: Notes,
-): SourcePages {
-  const dialect = new Dialect(notes);
-  for await (const { firstNumber, lines } of readLines(head, bytes)) {
-    const page: (Item | Definition)[] = [];
-    for (const [at, line] of lines.entries()) {
-      // Also drops a byte order mark: files that were joined with `cat` have one each.
-      const text = line.trim();
-      if (text !== '') page.push(readLine(text, firstNumber + at, dialect));
-    }
-    yield page;
-  }
-}
-
-function readLine(text: string, line: number, dialect: Dialect): Item | Definition {
-  try {
-    return toItem(text, line, dialect);
-  } catch (error) {
-    if (error instanceof JsonError)
-      throw invalidSource(`line ${line}, column ${error.position[1]}: ${error.problem}`);
-    if (!(error instanceof RangeError)) throw error;
-    const reason = error.message.includes('call stack')
-      ? 'the value is nested too deeply'
-      : error.message;
-    throw invalidSource(`line ${line}: ${reason}`);
-  }
-}
-
 /** Throws `JsonError` or `RangeError`. */
 export function toItem(text: string, line: number, dialect: Dialect): Item | Definition {
   const json = parse(text);
   if (!isFields(json) || !Array.isArray(json['key'])) {
-    const advice = isFields(json)
-      ? '; for documents without keys, name a key such as users/{id} in --key'
-      : '';
+    const advice = isFields(json) ? `; ${adviseOnKeys(json)}` : '';
     throw wrong(
       json,
       `an entry: an object with a "key", which is an array, and a "value"${advice}`,
@@ -85,6 +38,7 @@ export function toItem(text: string, line: number, dialect: Dialect): Item | Def
   }
   const [first] = listOf(json['key']);
   const isTyped = isFields(first) && 'type' in first;
+  dialect.isTyped ||= isTyped;
   const definition = json['definition'] ?? undefined;
   if (isTyped && first['value'] === definitionPrefix && definition !== undefined)
     return definitionFromJson(definition);
@@ -109,20 +63,25 @@ function readVersionstamp({ versionstamp }: Fields): Uint8Array | undefined {
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);
-  } catch (error) {
-    if (/^(?:\{|\[|\{"entries":\[)$/.test(text)) {
-      throw new RangeError('this is a JSON document, but NDJSON has one whole entry on each line', {
-        cause: error,
-      });
+  } catch (cause) {
+    try {
+      // The slower parser explains better.
+      parseRecord(text);
+    } catch (error) {
+      // Its advice on these words is for tagged JSON.
+      if (!hasBareNaN(text, error) || !/"key"\s*:\s*\[\s*\{\s*"(?:type|value)"/.test(text))
+        throw error;
+      throw new RangeError(
+        'JSON has no NaN or Infinity; put the word in quotes, as in {"type":"number","value":"NaN"}',
+        { cause: error },
+      );
     }
-    // The slower parser explains better.
-    parseJson(text);
-    throw new RangeError(shorten(briefReasonOf(error)), { cause: error });
+    throw new RangeError(shorten(briefReasonOf(cause)), { cause });
   }
 }
 
 function readTagged(text: string): Pick<Entry, 'key' | 'value'> {
-  const fields = parseJson(text).fields();
+  const fields = parseRecord(text).fields();
   const [key, value] = [fields.get('key'), fields.get('value')];
   if (key === undefined || value === undefined)
     throw new RangeError('the entry has no "key" or "value"');

@@ -2,6 +2,7 @@
 import { errorTypes, serialize, viewTypes } from '../../../api/values/index.ts';
 import { encodeKey, type KeyPart, type Value } from '../../../api/model/index.ts';
 import { shorten } from '../item.ts';
+import { parseTime } from '../time.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -150,13 +151,13 @@ function readDate(text: unknown): Date {
   return new Date(text === null || text === 'Invalid Date' ? Number.NaN : readTime(text));
 }
 
-/** Returns Unix time. `Date` alone would guess the zone, and let 31 February run over into March. */
+/** Returns Unix time. The times of an entry have their zone, so the advice on options would not help. */
 export function readTime(text: unknown): number {
-  const pattern =
-    /^((?:[+-]\d\d)?\d{4}-\d\d-\d\d)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,3}0*)?)?(?:Z|[+-]\d\d:?\d\d))?$/;
-  const [time = '', day = ''] = (typeof text === 'string' && pattern.exec(text)) || [];
-  const ms = Date.parse(time.replace(' ', 'T'));
-  if (!Number.isNaN(ms) && new Date(day).getUTCDate() === Number(day.slice(-2))) return ms;
+  try {
+    if (typeof text === 'string') return parseTime(text);
+  } catch {
+    // Reported below.
+  }
   throw wrong(text, 'a time such as 2030-01-31T18:00:00.000Z');
 }
 

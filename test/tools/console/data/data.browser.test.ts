@@ -157,12 +157,12 @@ test('imports a spreadsheet with the fields that its errors name, and exports it
     .getByLabel('File', { exact: true })
     .setInputFiles({ name: 'staff.csv', mimeType: 'text/csv', buffer });
   await button('Import').click();
-  await dialog.getByText(/in “Key”; its columns are id, name, pay; nothing was imported/).waitFor();
-  await dialog.getByLabel('Key', { exact: true }).fill('staff/{id}');
-  await button('Import').click();
   await dialog.getByText(/Line 4 is not UTF-8; .* in “Encoding”/).waitFor();
   await dialog.getByText('Types, encoding and separators').click();
   await dialog.getByLabel('Encoding').fill('windows-1252');
+  await button('Import').click();
+  await dialog.getByText(/in “Key”; its columns are id, name, pay; nothing was imported/).waitFor();
+  await dialog.getByLabel('Key', { exact: true }).fill('staff/{id}');
   await dialog.getByLabel('Type').fill('pay=number');
   await button('Import').click();
   await dialog.getByText('Imported 2 entries').waitFor();

@@ -194,3 +194,44 @@ test('uploads are checked and bounded', async () => {
   expect(await data.send('POST', '/transfers')).toMatchObject({ status: 200 });
   expect((await data.fetch(path)).status).toBe(404);
 });
+
+const evening = new Date('2130-01-31T18:00:00Z');
+test.each([
+  ['a.txt', '[no];id\n1;a', { key: '{id}' }, { '[no]': '1', id: 'a' }],
+  ['a.txt', '{"id":"a"}', { key: '{id}', format: 'NDJSON' }, { id: 'a' }],
+  [
+    'a.json',
+    '{"users":{"a":{"at":{"$date":"2130-01-31T18:00Z"}}}}',
+    { key: '{$id}', records: 'users' },
+    { at: evening },
+  ],
+  [
+    'a.jsonl',
+    '{"id":"a","at":"2130-01-31 19:00"}',
+    { key: '{id}', valueField: 'at', type: 'at=date', timeZone: 'Europe/Berlin' },
+    evening,
+  ],
+])(
+  'imports %s with the options of the command, case %#',
+  async (fileName, text, options, value) => {
+    const data = await openData();
+    const status = await runImport(data, Buffer.from(text), 'fail', undefined, {
+      fileName,
+      ...options,
+    });
+    expect(status).toMatchObject({ state: 'done', entries: 1 });
+    expect(await data.store.get(['a'])).toEqual(v8(value));
+  },
+);
+
+test('a refusal names the fields of the dialog, and with them an entry gets its expiry', async () => {
+  const data = await openData();
+  const file = Buffer.from(`[{"key":"k","value":"v","expiration":${evening.getTime() / 1000}}]`);
+  expect((await runImport(data, file)).problem).toMatch(/“Key”.*“Value field”.*“Expiry field”/);
+  const options = { key: 'cf/{key}', valueField: 'value', expiryField: 'expiration' };
+  await runImport(data, file, 'fail', undefined, options);
+  expect(await data.store.get(['cf', 'k'])).toEqual(v8('v'));
+  expect((await data.folder({ prefix: 'cf' })).rows).toMatchObject([
+    { entry: { expireAtMs: evening.getTime() } },
+  ]);
+});

@@ -4,6 +4,7 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import type { Clock, Timer } from '../../../../base/clock.ts';
+import { formats, textOptionNames } from '../../../transfer/format.ts';
 import type { Database } from '../../../transfer/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
@@ -31,11 +32,9 @@ const importBody = v.object({
   ifExists: v.picklist(['fail', 'skip', 'overwrite']),
   resumes: v.optional(v.boolean(), false),
   versionstamps: v.optional(v.picklist(['map', 'keep'])),
-  key: textOption,
-  type: textOption,
-  encoding: textOption,
-  separator: textOption,
-  decimal: textOption,
+  fileName: textOption,
+  format: v.optional(v.pipe(v.string(), v.trim(), v.toLowerCase(), v.picklist(formats))),
+  ...v.entriesFromList(textOptionNames, textOption),
 });
 
 export function transferRoutes(backend: Backend): Hono {

@@ -16,23 +16,20 @@ import {
   TransferError,
   UnmappedKeysError,
 } from '../../../transfer/index.ts';
-import type {
-  Database,
-  Format,
-  ImportCounts,
-  SourcePages,
-  TextOptions,
-} from '../../../transfer/index.ts';
+import type { Database, Format, ImportCounts, SourcePages } from '../../../transfer/index.ts';
+import { flagOf, textOptionNames, type FileOptions } from '../../../transfer/format.ts';
 import { ApiError, describeFailure, invalidRequest } from '../errors.ts';
 import type { IfExists, TransferStatus, Versionstamps } from './types.ts';
 
 /** The upload is kept in the temporary directory, so that all of it is checked before any of it is written. */
 const uploadBytesMax = 2 * 1024 ** 3;
 
+const dialogFlags = new Set(['format', ...textOptionNames].map(flagOf));
+
 const noCounts: ImportCounts = { entries: 0, messages: 0, skipped: 0, expired: 0 };
 
 type ImportChoices = {
-  readonly text: TextOptions;
+  readonly text: FileOptions & { readonly fileName?: string | undefined };
   readonly ifExists: IfExists;
   readonly versionstamps: Versionstamps | undefined;
   readonly restarts: boolean;
@@ -210,8 +207,9 @@ function explain(error: unknown): string {
 function withoutFlags(text: string): string {
   if (text === messagesLeftOut || text === schedulesLeftOut)
     return text.replace('for --prefix to match', 'under a prefix');
-  return text.replaceAll(
-    /(?<!\S)--(key|type|encoding|separator|decimal)\b/g,
-    (_, name: string) => `“${name.charAt(0).toUpperCase()}${name.slice(1)}”`,
+  return text.replaceAll(/(?<!\S)--[a-z-]+/g, (flag) =>
+    dialogFlags.has(flag)
+      ? `“${flag.charAt(2).toUpperCase()}${flag.slice(3).replace('-', ' ')}”`
+      : flag,
   );
 }

@@ -21,11 +21,12 @@
  *   POST   /transfers                          -> { id }, for one export or import
  *   GET    /transfers/ID/export?prefix&format  the file
  *   POST   /transfers/ID/upload                { offset, base64 }: the next chunk of the file to import
- *   POST   /transfers/ID/import                { ifExists, resumes, key?, type?, encoding?, separator?, decimal? }:
- *                                              starts the import
+ *   POST   /transfers/ID/import                { ifExists, resumes, fileName?, ...FileOptions }: starts the import
  *   GET    /transfers/ID                       -> TransferStatus
  *   DELETE /transfers/ID                       stops it
  */
+
+export type { FileOptions } from '../../../transfer/format.ts';
 
 /** `names` is empty if the token may not list them. */
 export type Databases = {

@@ -110,6 +110,7 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         ifExists,
         resumes,
         versionstamps,
+        fileName: chosen.name,
         ...text,
       });
       return path;
