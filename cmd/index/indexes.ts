@@ -1,10 +1,15 @@
 /** Actions of the `index` commands. Each returns an exit code, or throws on failure. */
-import { indexDepthMax, indexLeadingPartsMax, type IndexSelection } from '../../api/model/index.ts';
-import { keyToJson, parseWhere, whereToJson } from '../../api/tagged-json/index.ts';
+import {
+  decodeWhere,
+  indexDepthMax,
+  indexLeadingPartsMax,
+  type IndexSelection,
+} from '../../api/model/index.ts';
+import { keyToJson, parseWhere, valueToJson, whereToJson } from '../../api/tagged-json/index.ts';
 import { reasonOf } from '../../base/errors.ts';
 import { countOf, formatTimeLeft } from '../../base/format.ts';
 import { ProgressMeter } from '../../base/progress-meter.ts';
-import { IndexCalls, type IndexInfo } from '../../client/core/index.ts';
+import { IndexCalls, type ClientEntry, type IndexInfo } from '../../client/core/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
 import { UsageError } from '../common/errors.ts';
@@ -17,6 +22,8 @@ import { decodeStoredKey, formatKey, parsePrefix } from '../kv/key-syntax.ts';
 import { encode } from '../kv/kv-context.ts';
 import { countEntries } from '../kv/kv-reads.ts';
 import { escapeControls } from '../kv/value-display.ts';
+
+const shownCharactersMax = 60;
 
 export type CreateOptions = {
   readonly on: string;
@@ -85,15 +92,32 @@ function readSelection({
 
 /** A mistyped prefix or field is valid, and gives an index that finds and enforces nothing. */
 async function noteIfEmpty({ client, output }: Context, index: IndexInfo): Promise<void> {
-  const hasEntries = async (prefix: Uint8Array): Promise<boolean> =>
-    (await countEntries(client, { prefix, limit: 1 })) > 0;
-  if (await hasEntries(encode([index.name]))) return;
+  if ((await countEntries(client, { prefix: encode([index.name]), limit: 1 })) > 0) return;
+  let first: ClientEntry | undefined;
+  for await (const page of client.list({ prefix: index.prefix, limit: 1 }))
+    first ??= page.entries[0];
   const [on, fields] = [pathOf(index.prefix), escapeControls(index.fields.join(' and '))];
   output.note(
-    (await hasEntries(index.prefix))
-      ? `it is empty: no entry under ${describeEntries(index)} has a value to index in ${fields}; check the spelling, and write an array as tags[]`
-      : `it is empty: there are no entries under ${on}/ yet`,
+    first === undefined
+      ? `it is empty: there are no entries under ${on}/ yet`
+      : `it is empty: no entry under ${describeEntries(index)} has a value to index in ${fields}; ${explainEmpty(index, first.value && valueToJson(first.value))}`,
   );
+}
+
+/** An import of a table stores "true", "7" and "" as text, which no condition on another type matches. */
+function explainEmpty({ where }: IndexInfo, firstValue: unknown): string {
+  for (const [field, wanted] of Object.entries(decodeWhere(where))) {
+    const found = field
+      .split('.')
+      .reduce((value: unknown, name): unknown => Reflect.get(Object(value), name), firstValue);
+    if (typeof found !== 'string' || typeof wanted === 'string') continue;
+    if (wanted === null && found !== '') continue;
+    const text = JSON.stringify(found.slice(0, shownCharactersMax));
+    return escapeControls(
+      `the first entry has the text ${text} in ${field}; put the value of --where in double quotes, or import the column with --type`,
+    );
+  }
+  return 'check the spelling, and write an array as tags[]';
 }
 
 export async function listIndexes({ client, output, options }: Context): Promise<ExitCode> {

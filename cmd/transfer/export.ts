@@ -29,15 +29,20 @@ export async function runExport(given: string, raw: RawExport, deps: TransferDep
   const { consistency } = parseReadOptions(raw);
   const path = given === '-' ? undefined : expandHome(given);
   const format = run.file.format ?? (path === undefined ? 'ndjson' : formatOfName(path));
-  if (format === undefined) {
+  if (format === undefined || format === 'json') {
     throw new UsageError(
-      `${given}: the name shows no format; end it with .sqlite3, .ndjson or .csv, or pass --format`,
+      `${given}: the name shows no format that an export writes; end it with .sqlite3, .ndjson or .csv, or pass --format`,
     );
   }
   if (path === undefined && format === 'sqlite' && io.stdoutIsTerminal) {
     throw new UsageError('a SQLite file is binary; redirect standard output, or name a file');
   }
-  const options = { ...run.file, format, notes };
+  if (run.file.separator !== undefined && format !== 'csv')
+    throw new UsageError(
+      '--separator applies only to a table; end the name with .csv, or pass --format csv',
+    );
+  const separator = run.file.separator ?? (/\.tsv(?:\.gz)?$/i.test(given) ? 'tab' : undefined);
+  const options = { format, separator, notes };
   const write = async (items: SourcePages, source?: Source): Promise<void> => {
     const exists = path !== undefined && (await isReplaceable(path));
     if (exists && isDryRun) notes.add(`${given} exists, and would be replaced`);

@@ -19,7 +19,7 @@ export const sourceFilesHelp = `  a SQLite file    of Deno's local KV or denokv,
 
 export const targetFilesHelp = `  .sqlite3 .sqlite .db .kv   a file that Deno.openKv and denokv open
   .ndjson .jsonl             as @deno/kv-utils and kv-toolbox read it
-  .csv                       a table for spreadsheets, without messages
+  .csv .tsv                  a table for spreadsheets, without messages
   -                          NDJSON on standard output`;
 
 export function addSourceOptions(command: Command): Command {

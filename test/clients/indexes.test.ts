@@ -104,6 +104,10 @@ test('the command line names duplicates, shows primary keys, verifies and drops'
     /^0 created typo: ready\nit is empty: no entry under scores\/ has .*pionts/,
   );
   await kv.dropIndex('typo');
+  expect(await kvorum('index create typo --on scores/ --field points --where game=true')).toContain(
+    'the first entry has the text "go" in game',
+  );
+  await kv.dropIndex('typo');
   const create = 'index create top --on scores/ --field game --field points';
   expect(await kvorum(`${create} --no-wait`)).toMatch(/^0 created top/);
   expect(await kvorum(`${create} --output json`)).toMatch(/"created":false.*"state":"ready"/);

@@ -204,7 +204,7 @@ const packages: Readonly<Record<string, Allowed>> = {
   rpc: ['@grpc/grpc-js'],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
-  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'libsql'],
+  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'csv-stringify', 'libsql'],
   'tools/console/server': ['@hono/node-server', 'hono', 'valibot'],
   'tools/console/ui': [
     '@tanstack/react-query',

@@ -34,6 +34,11 @@ export const textOptions = {
     argument: 'name',
     help: 'encoding of a file without a byte order mark, such as windows-1252 (default: UTF-8)',
   },
+  columns: {
+    argument: 'names',
+    help: 'columns of a table without a header, such as id,name',
+    only: 'csv',
+  },
   separator: {
     argument: 'character',
     help: 'separator of a table, or tab (default: by its header)',

@@ -19,7 +19,7 @@ export { TransferError } from './errors.ts';
 export { importItems, type Rewrites } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
 export { findStampedPrefixes, UnmappedKeysError } from './import/stamped-keys.ts';
-export type { Format, TextOptions } from './format.ts';
+export { formatOfName, type Format } from './format.ts';
 export {
   encodings,
   messagesLeftOut,
@@ -33,6 +33,6 @@ export { readIntact } from './salvage.ts';
 export { Scratch } from './scratch.ts';
 export { openFile, openStream } from './source.ts';
 export { syncItems, type Differences } from './sync/pass.ts';
-export { encodeItems, formatOfName, isReplaceable, writeFile, writeStream } from './target.ts';
+export { encodeItems, isReplaceable, writeFile, writeStream } from './target.ts';
 export { openUrl } from './url-source.ts';
 export { verifyItems, type Verdict, type VerifyOptions } from './verify/verify.ts';

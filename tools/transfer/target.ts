@@ -6,20 +6,18 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { briefReasonOf } from '../../base/errors.ts';
-import { writeCsv } from './csv/writer.ts';
 import { TransferError } from './errors.ts';
 import type { Format } from './format.ts';
 import type { Notes, SourcePages } from './item.ts';
 import { writeNdjson } from './ndjson/writer.ts';
 import { Scratch } from './scratch.ts';
 
-export type TargetOptions = { readonly format: Format; readonly notes: Notes };
-
-export function formatOfName(name: string): Format | undefined {
-  if (/\.(?:sqlite3?|db|kv)(?:\.gz)?$/i.test(name)) return 'sqlite';
-  if (/\.csv(?:\.gz)?$/i.test(name)) return 'csv';
-  return /\.(?:ndjson|jsonl)(?:\.gz)?$/i.test(name) ? 'ndjson' : undefined;
-}
+export type TargetOptions = {
+  readonly format: Format;
+  /** Of a table, as the user typed it. */
+  readonly separator?: string | undefined;
+  readonly notes: Notes;
+};
 
 /** Returns true if a file is at `path`. Rejects with `TransferError` if none can be written there. */
 export async function isReplaceable(path: string): Promise<boolean> {
@@ -91,8 +89,13 @@ export async function* encodeItems(
   pages: SourcePages,
   options: TargetOptions,
 ): AsyncGenerator<Uint8Array> {
-  if (options.format === 'ndjson' || options.format === 'csv') {
-    yield* (options.format === 'csv' ? writeCsv : writeNdjson)(pages, options.notes);
+  if (options.format === 'ndjson') {
+    yield* writeNdjson(pages, options.notes);
+    return;
+  }
+  if (options.format === 'csv') {
+    const { writeCsv } = await import('./csv/writer.ts');
+    yield* writeCsv(pages, options.notes, options.separator);
     return;
   }
   if (options.format === 'json')

@@ -8,16 +8,34 @@ import type { Pages } from '../item.ts';
 import { isFields, listOf } from '../ndjson/typed-reader.ts';
 
 /** Far more than the longest row of a value that can be stored. */
-const rowCharactersMax = 4 * 1024 * 1024;
+export const rowCharactersMax = 4 * 1024 * 1024;
 
-const misplacedQuote =
-  'a quote is out of place; put the whole cell in quotes, and write each quote inside it twice';
+const unquotedAdvice =
+  "if quotes are ordinary text in this file, choose none in --quoting, or backslash for PostgreSQL's text format";
+const misplacedQuote = `a quote is out of place; put the whole cell in quotes, and write each quote inside it twice; ${unquotedAdvice}`;
 
-export type Row = { readonly line: number; readonly cells: readonly string[] };
+export type Row = {
+  readonly line: number;
+  /** With their backslash escapes, which `unescapeCell` reads. */
+  readonly cells: readonly string[];
+  /** The positions of the cells that were in quotes. */
+  readonly quoted: ReadonlySet<number>;
+};
 export type Syntax = {
   readonly separator: string;
-  /** Spaces follow each separator, and are not part of the cells. */
-  readonly isSpaced: boolean;
+  readonly quoting: 'double' | 'none' | 'backslash';
+  /** The side of each cell that has spaces which are not part of the cell. */
+  readonly padding: 'none' | 'start' | 'both';
+};
+
+const noPositions: ReadonlySet<number> = new Set();
+const escapes: Readonly<Record<string, string>> = {
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
 };
 
 export async function* readRows(chunks: AsyncIterable<string>, syntax: Syntax): Pages<Row> {
@@ -27,10 +45,10 @@ export async function* readRows(chunks: AsyncIterable<string>, syntax: Syntax): 
     ...optionsOf(syntax),
     raw: true,
     on_record: (record: unknown, { raw = '' }) => {
-      const cells = cellsOf(record);
-      if (cells.some((cell) => isMisquoted(cell, raw)))
-        throw invalidSource(`line ${line}: ${misplacedQuote}`);
-      rows.push({ line, cells });
+      const cells = cellsOf(record, syntax);
+      const quoted = findQuoted(cells, raw, syntax);
+      if (quoted === undefined) throw invalidSource(`line ${line}: ${misplacedQuote}`);
+      rows.push({ line, cells, quoted });
       // The parser's own count takes a CRLF in a cell for two lines.
       line += 1 + countLineEnds(cells.join(' '));
       pendingCharacters = 0;
@@ -48,12 +66,13 @@ export async function* readRows(chunks: AsyncIterable<string>, syntax: Syntax): 
     yield rows.splice(0);
     if (error instanceof CsvError) {
       const isOpen = error.code === 'CSV_QUOTE_NOT_CLOSED';
-      throw invalidSource(`line ${line}: ${isOpen ? 'a quote is never closed' : misplacedQuote}`);
+      const problem = isOpen ? `a quote is never closed; ${unquotedAdvice}` : misplacedQuote;
+      throw invalidSource(`line ${line}: ${problem}`);
     }
     if (error instanceof Error) throw error;
     if (pendingCharacters > rowCharactersMax) {
       throw invalidSource(
-        `line ${line}: the row is longer than ${rowCharactersMax} characters; it is too large, or lacks a closing quote`,
+        `line ${line}: the row is longer than ${rowCharactersMax} characters; it is too large, or lacks a closing quote; ${unquotedAdvice}`,
       );
     }
   };
@@ -79,24 +98,75 @@ export function previewRows(preview: string, syntax: Syntax, count: number): rea
   return rows;
 }
 
-function optionsOf({ separator, isSpaced }: Syntax): Options {
+export function isBlank(cell: string): boolean {
+  return cell.trim() === '';
+}
+
+/** Reads a cell of PostgreSQL's text format. Throws `RangeError` with a phrase that follows the text. */
+export function unescapeCell(cell: string): string | null {
+  if (cell === '\\N') return null;
+  return cell.replaceAll(/\\(.?)/gs, (escape, character: string) => {
+    const text = escapes[character] ?? (/^[^a-z\d]$/i.test(character) ? character : undefined);
+    if (text !== undefined) return text;
+    throw new RangeError(
+      `has ${escape}, which PostgreSQL does not write; if backslashes are ordinary text, choose none in --quoting`,
+    );
+  });
+}
+
+function optionsOf({ separator, quoting, padding }: Syntax): Options {
   return {
     delimiter: separator,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
     // A quote inside an unquoted cell is text, as in 5" disk.
     relax_quotes: true,
-    ltrim: isSpaced,
+    quote: quoting === 'double' ? '"' : false,
+    ltrim: padding !== 'none',
+    rtrim: padding === 'both',
   };
 }
 
-/** The parser keeps the opening quote of a cell whose closing quote is followed by more text. That cell may have swallowed rows. */
-function isMisquoted(cell: string, raw: string): boolean {
-  return cell.startsWith('"') && !raw.includes(`"${cell.replaceAll('"', '""')}"`);
+/**
+ * Returns undefined if more text follows a closing quote. The parser accepts such a cell, which may have swallowed rows.
+ * `raw` has one character for each separator.
+ */
+function findQuoted(
+  cells: readonly string[],
+  raw: string,
+  { separator, quoting, padding }: Syntax,
+): ReadonlySet<number> | undefined {
+  if (quoting !== 'double' || !raw.includes('"')) return noPositions;
+  const quoted = new Set<number>();
+  let at = 0;
+  for (const [position, cell] of cells.entries()) {
+    if (padding !== 'none') while (isPadding(raw.charAt(at), cell, separator)) at += 1;
+    const written = raw[at] === '"' ? `"${cell.replaceAll('"', '""')}"` : cell;
+    if (written !== cell) {
+      if (!raw.startsWith(written, at)) return undefined;
+      quoted.add(position);
+    }
+    at += written.length + 1;
+  }
+  return quoted;
+}
+
+/** `raw` has only the first byte of a space that is not ASCII, which decodes as U+FFFD. */
+function isPadding(character: string, cell: string, separator: string): boolean {
+  return /[\s\uFFFD]/.test(character) && character !== separator && !cell.startsWith(character);
 }
 
 /** With the option `raw`, the parser wraps each record, which its types do not say. */
-function cellsOf(wrapped: unknown): readonly string[] {
+function cellsOf(wrapped: unknown, { separator, quoting }: Syntax): readonly string[] {
   invariant(isFields(wrapped), 'the record is wrapped');
-  return listOf(wrapped['record']).map(String);
+  const parts = listOf(wrapped['record']).map(String);
+  if (quoting !== 'backslash') return parts;
+  // The parser knows no escapes outside quotes, so it splits at an escaped separator too.
+  const cells: string[] = [];
+  let isEscaped = false;
+  for (const part of parts) {
+    cells.push(isEscaped ? `${cells.pop()}${separator}${part}` : part);
+    isEscaped = part.replaceAll('\\\\', '').endsWith('\\');
+  }
+  return cells;
 }

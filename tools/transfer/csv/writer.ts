@@ -2,25 +2,68 @@
 import { createReadStream } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { stringify } from 'csv-stringify/sync';
 import { invariant } from '../../../base/invariant.ts';
 import { decodeKey } from '../../../api/model/index.ts';
 import { formatKey, valueToJson } from '../../../api/tagged-json/index.ts';
 import type { FieldType } from '../documents/types.ts';
-import type { Entry, Notes, SourcePages } from '../item.ts';
+import { TransferError } from '../errors.ts';
+import { shorten, type Entry, type Notes, type SourcePages } from '../item.ts';
 import { isFields } from '../ndjson/typed-reader.ts';
 import { Scratch } from '../scratch.ts';
-import { expiryColumn, formatColumn, keyColumn, protect, valueColumn } from './columns.ts';
+import {
+  decimalMarkOf,
+  expiryColumn,
+  formatColumn,
+  keyColumn,
+  mark,
+  separatorOf,
+  separators,
+  valueColumn,
+  type Column,
+} from './columns.ts';
+import {
+  cellCharactersMax,
+  changesText,
+  innerFormulas,
+  keepsNumber,
+  sheetRowsMax,
+} from './spreadsheet.ts';
 
-/** With these two limits, the header fits in the part of a file that an import searches for it. */
+/** Every row has a cell for each column, so values that use their field names as data must not widen the table. */
 const fieldColumnsMax = 250;
 const columnName = /^(?![$\s])[^\p{C}]{1,60}(?<!\s)$/u;
 
 /** The tagged JSON of each cell, by column. */
 type Row = [name: string, json: unknown][];
 
-export async function* writeCsv(pages: SourcePages, notes: Notes): AsyncGenerator<Uint8Array> {
-  const types = new Map<string, FieldType>([[keyColumn, 'text']]);
+/** `given` is the separator, as the user typed it. */
+export async function* writeCsv(
+  pages: SourcePages,
+  notes: Notes,
+  given: string = ',',
+): AsyncGenerator<Uint8Array> {
+  const separator = separatorOf(given);
+  // With another one, the import would need an option.
+  if (!separators.includes(separator)) {
+    throw new TransferError(
+      'INVALID_TARGET',
+      `"${shorten(given)}" in --separator is not a comma, a semicolon, | or the word tab`,
+    );
+  }
+  const cells = new CellWriter(separator);
+  const survey = new Survey();
   const scratch = new Scratch(tmpdir());
+  const format = (rows: string[][], bom: boolean): Buffer =>
+    Buffer.from(
+      stringify(rows, {
+        bom,
+        delimiter: separator,
+        record_delimiter: '\r\n',
+        // A spreadsheet may split at several separators at once.
+        quoted_match: [new RegExp(`[${separators.join('')}\r\n]`)],
+      }),
+    );
   try {
     for await (const page of pages) {
       let lines = '';
@@ -29,41 +72,50 @@ export async function* writeCsv(pages: SourcePages, notes: Notes): AsyncGenerato
           notes.add('queued messages were left out: CSV has only entries');
         else if (item.kind !== 'entry')
           notes.add(`the ${item.kind} ${item.name} was left out: CSV has only entries`);
-        else lines += `${JSON.stringify(addTypes(toRow(item, types), types))}\n`;
+        else lines += `${JSON.stringify(survey.add(toRow(item, survey, cells)))}\n`;
       }
       await appendFile(scratch.path, lines);
     }
-    const columns = Array.from(types, ([name, type]) => ({ name, type }));
+    if (survey.rows >= sheetRowsMax)
+      notes.add(
+        `a spreadsheet opens only the first ${sheetRowsMax} rows; do not save the file there`,
+      );
+    const columns = survey.columns();
     // Without the byte order mark, Excel does not read UTF-8.
-    yield Buffer.from(`\uFEFF${formatRow(columns.map((each) => protect(formatColumn(each))))}`);
-    const formatLine = (line: string): string => {
+    yield format([columns.map((column) => protect(formatColumn(column)))], true);
+    const toCells = (line: string): string[] => {
       const row: unknown = JSON.parse(line);
       invariant(Array.isArray(row), 'the temporary file has rows');
-      const cells = new Map<string, unknown>(row);
-      return formatRow(columns.map(({ name, type }) => formatCell(cells.get(name), type)));
+      const fields = new Map<string, unknown>(row);
+      const texts = columns.map((column) => cells.format(fields.get(column.name), column));
+      if (texts.some((text) => text.length > cellCharactersMax))
+        notes.add(
+          `Excel cuts cells of more than ${cellCharactersMax} characters; do not save the file there`,
+        );
+      return texts;
     };
     let rest = '';
     for await (const chunk of createReadStream(scratch.path, 'utf8')) {
       const lines = `${rest}${String(chunk)}`.split('\n');
       rest = lines.pop() ?? '';
-      const rows = lines.map(formatLine);
-      if (rows.length > 0) yield Buffer.from(rows.join(''));
+      if (lines.length > 0) yield format(lines.map(toCells), false);
     }
   } finally {
     scratch.remove();
   }
 }
 
-function toRow({ key, value, expireAtMs }: Entry, types: ReadonlyMap<string, FieldType>): Row {
+function toRow({ key, value, expireAtMs }: Entry, survey: Survey, cells: CellWriter): Row {
   const decoded = decodeKey(key);
   invariant(decoded.kind === 'key', 'a node stores only valid keys');
   const json = valueToJson(value);
   const fields = isFields(json) ? Object.entries(json) : [];
-  const added = fields.filter(([name]) => !types.has(name)).length;
+  const added = fields.map(([name]) => name).filter((name) => !survey.has(name));
   const isSpread =
     fields.length > 0 &&
-    (added === 0 || types.size + added <= 1 + fieldColumnsMax) &&
-    fields.every(([name]) => columnName.test(name)) &&
+    (added.length === 0 || survey.size + added.length <= 1 + fieldColumnsMax) &&
+    added.every((name) => columnName.test(name) && !cells.hasInnerFormula(name)) &&
+    fields.every(([name]) => !name.startsWith('$')) &&
     // A reference may point into another field.
     !JSON.stringify(json).includes('"$same"');
   const row: Row = [[keyColumn, formatKey(decoded.parts)]];
@@ -76,18 +128,51 @@ function toRow({ key, value, expireAtMs }: Entry, types: ReadonlyMap<string, Fie
   return row;
 }
 
-/** A column whose cells differ in type becomes JSON. */
-function addTypes(row: Row, types: Map<string, FieldType>): Row {
-  for (const [name, json] of row) {
-    const type = typeOf(json);
-    types.set(name, (types.get(name) ?? type) === type ? type : 'json');
+type Contents = { type?: FieldType; cells: number; hasNull?: boolean; hasEmpty?: boolean };
+
+/** Finds the columns of the rows. */
+class Survey {
+  rows = 0;
+  readonly #contents = new Map<string, Contents>([[keyColumn, { cells: 0 }]]);
+
+  get size(): number {
+    return this.#contents.size;
   }
-  return row;
+
+  has(name: string): boolean {
+    return this.#contents.has(name);
+  }
+
+  /** A column whose cells differ in type becomes JSON. Null and the empty text fit any type. */
+  add(row: Row): Row {
+    this.rows += 1;
+    for (const [name, json] of row) {
+      const contents = this.#contents.get(name) ?? { cells: 0 };
+      this.#contents.set(name, contents);
+      contents.cells += 1;
+      if (json === null) contents.hasNull = true;
+      else if (json === '') contents.hasEmpty = true;
+      else {
+        const type = typeOf(json);
+        contents.type = (contents.type ?? type) === type ? type : 'json';
+      }
+    }
+    return row;
+  }
+
+  /** An empty cell can stand for null or the empty text only if no value lacks the field. */
+  columns(): readonly Column[] {
+    const spreadRows = this.rows - (this.#contents.get(valueColumn)?.cells ?? 0);
+    return Array.from(this.#contents, ([name, { type = 'text', cells, hasNull, hasEmpty }]) => {
+      if (name === valueColumn || cells < spreadRows) return { name, type };
+      if (hasNull === true) return { name, type, blank: null };
+      return hasEmpty === true ? { name, type, blank: '' } : { name, type };
+    });
+  }
 }
 
 function typeOf(json: unknown): FieldType {
-  // UTF-8 has no lone surrogates, and spreadsheets drop control characters.
-  if (typeof json === 'string') return /(?![\t\r\n])[\p{Cc}\p{Cs}]/u.test(json) ? 'json' : 'text';
+  if (typeof json === 'string') return 'text';
   if (typeof json === 'number') return 'number';
   if (typeof json === 'boolean') return 'boolean';
   if (!isFields(json) || Object.keys(json).length !== 1) return 'json';
@@ -95,17 +180,63 @@ function typeOf(json: unknown): FieldType {
   return typeof json['$date'] === 'string' && /^\d/.test(json['$date']) ? 'date' : 'json';
 }
 
-/** Only text can begin like a formula: in the other types, a minus sign begins a plain number. */
-function formatCell(json: unknown, type: FieldType): string {
-  if (json === undefined) return '';
-  if (type === 'text' && typeof json === 'string') return protect(json);
-  return type !== 'json' && isFields(json) ? Object.values(json).join('') : JSON.stringify(json);
+/** Writes cells that a spreadsheet saves with the same meaning. */
+class CellWriter {
+  readonly #decimalMark: string;
+  readonly #innerFormulas: RegExp;
+
+  constructor(separator: string) {
+    this.#decimalMark = decimalMarkOf(separator);
+    this.#innerFormulas = innerFormulas(separator);
+  }
+
+  hasInnerFormula(text: string): boolean {
+    return text.search(this.#innerFormulas) >= 0;
+  }
+
+  format(json: unknown, { name, type, blank }: Column): string {
+    if (json === undefined || json === blank) return '';
+    if (type === 'json') return protect(this.#json(json));
+    if (json === null) return mark('null');
+    if (typeof json === 'string') {
+      if (name === keyColumn) return protect(json.replaceAll(this.#innerFormulas, percentEscape));
+      // As in a column of dates.
+      return name === expiryColumn && json.startsWith('T', 10) ? json : this.#text(json);
+    }
+    const text = isFields(json) ? Object.values(json).join('') : JSON.stringify(json);
+    return type === 'number' || type === 'bigint' ? this.#number(text) : text;
+  }
+
+  #text(text: string): string {
+    // UTF-8 has no lone surrogates, and spreadsheets drop or replace control characters.
+    const needsEscapes = /(?!\n)[\p{Cc}\p{Cs}]/u.test(text) || this.hasInnerFormula(text);
+    return needsEscapes ? mark(this.#json(text)) : protect(text);
+  }
+
+  #number(text: string): string {
+    // Where the other decimal mark is in use, 1.234 would be read as 1234.
+    const clear = /^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ? `${text}0` : text;
+    const local = clear.replace('.', this.#decimalMark);
+    return keepsNumber(text) ? local : mark(local);
+  }
+
+  /** Only strings can have escapes. Outside them, a minus sign begins a plain number. */
+  #json(json: unknown): string {
+    return JSON.stringify(json).replaceAll(/,?"(?:[^"\\]|\\.)*"/gs, (string) =>
+      string.replaceAll(this.#innerFormulas, jsonEscape).replaceAll(/\p{Cc}/gu, jsonEscape),
+    );
+  }
 }
 
-/** Also quotes the separators of other locales, where a spreadsheet might start a new cell. */
-function formatRow(cells: readonly string[]): string {
-  const quoted = cells.map((cell) =>
-    /[",;|\t\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell,
-  );
-  return `${quoted.join(',')}\r\n`;
+/** Marks text that a spreadsheet would change, or that would not read back without the mark. */
+function protect(text: string): string {
+  return text === '' || text.startsWith("'") || changesText(text) ? mark(text) : text;
+}
+
+function jsonEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+function percentEscape(character: string): string {
+  return Buffer.from(character).toString('hex').toUpperCase().replaceAll(/../g, '%$&');
 }

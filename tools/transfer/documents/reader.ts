@@ -51,7 +51,7 @@ export async function textReader(head: Buffer, options: Options): Promise<Reader
         `${flagOf(stray)} does not apply to ${format}; if that is not its format, name the format in --format`,
       );
     }
-    const reader = await readerOf(format, preview, layout);
+    const reader = await readerOf(format, layout);
     const read = async function* (bytes: AsyncIterable<Uint8Array>): SourcePages {
       try {
         yield* reader.read(decodeText(bytes, options.encoding));
@@ -73,13 +73,12 @@ function formatOfStream(preview: string): TextFormat {
 
 async function readerOf(
   format: TextFormat,
-  preview: string,
   layout: Layout,
 ): Promise<Omit<Reader, 'read'> & { read: (text: AsyncIterable<string>) => SourcePages }> {
   const withoutQueues = { isStreamed: false, hasQueues: (): boolean => false };
   if (format === 'csv') {
-    const { tableReader } = await import('../csv/reader.ts');
-    return { ...withoutQueues, read: tableReader(preview, layout) };
+    const { readTable } = await import('../csv/reader.ts');
+    return { ...withoutQueues, read: (text) => readTable(text, layout) };
   }
   const { key, records, notes } = layout;
   const isLines = format === 'ndjson' && records === undefined;

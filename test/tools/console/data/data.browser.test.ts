@@ -172,10 +172,11 @@ test('imports a spreadsheet with the fields that its errors name, and exports it
 
   await button('Export').click();
   await dialog.getByLabel('CSV').check();
+  await dialog.getByLabel('Semicolon').check();
   const [download] = await Promise.all([page.waitForEvent('download'), button('Download').click()]);
   expect(download.suggestedFilename()).toMatch(/\.csv$/);
   expect(await readFile(await download.path(), 'utf8')).toBe(
-    "\uFEFF$key,id,name,pay:number\r\nstaff/007,007,Zoë,12.5\r\nstaff/8,8,'=1+1,3\r\n",
+    `\uFEFF$key;id;name;pay:number\r\nstaff/007;'007;Zoë;"12,5"\r\nstaff/8;8;'=1+1;3\r\n`,
   );
 });
 

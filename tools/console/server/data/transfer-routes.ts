@@ -22,6 +22,7 @@ const optionCharactersMax = 16_384;
 const exportQuery = v.object({
   prefix: v.optional(v.string(), ''),
   format: v.picklist(['ndjson', 'sqlite', 'csv']),
+  separator: v.optional(v.picklist([',', ';'])),
 });
 const uploadBody = v.object({
   offset: v.number(),
@@ -52,11 +53,11 @@ export function transferRoutes(backend: Backend): Hono {
       return c.json({});
     })
     .get('/:id/export', async (c) => {
-      const { prefix: text, format } = readQuery(c, exportQuery);
+      const { prefix: text, ...file } = readQuery(c, exportQuery);
       const prefix = readPrefix(text);
       const stem = `${c.req.query('db') ?? backend.defaultDatabase ?? 'kvorum'}/${pathOf(prefix)}`;
-      const name = { stem, extension: format === 'sqlite' ? 'sqlite3' : format };
-      return await download(c, name, transferOf(c).export(databaseOf(c), prefix, format));
+      const name = { stem, extension: file.format === 'sqlite' ? 'sqlite3' : file.format };
+      return await download(c, name, transferOf(c).export(databaseOf(c), prefix, file));
     })
     .post('/:id/upload', async (c) => {
       const { offset, base64 } = await readBody(c, uploadBody);

@@ -67,13 +67,13 @@ export class Transfer {
   async *export(
     database: Database,
     prefix: Uint8Array,
-    format: Format,
+    file: { readonly format: Format; readonly separator?: string | undefined },
   ): AsyncGenerator<Uint8Array> {
     this.#begin('exporting');
     let end: Partial<TransferStatus> = { state: 'failed', problem: 'the download was cancelled' };
     try {
-      const pages = this.#counted(readIntact(database, prefix, this.#notes), format);
-      yield* encodeItems(pages, { format, notes: this.#notes });
+      const pages = this.#counted(readIntact(database, prefix, this.#notes), file.format);
+      yield* encodeItems(pages, { ...file, notes: this.#notes });
       end = { state: 'done' };
     } catch (error) {
       end = { state: 'failed', problem: `${explain(error)}; the file is incomplete` };

@@ -19,7 +19,7 @@
  *   GET    /search                             see search/types.ts
  *
  *   POST   /transfers                          -> { id }, for one export or import
- *   GET    /transfers/ID/export?prefix&format  the file
+ *   GET    /transfers/ID/export?prefix&format  the file; a table also takes &separator
  *   POST   /transfers/ID/upload                { offset, base64 }: the next chunk of the file to import
  *   POST   /transfers/ID/import                { ifExists, resumes, fileName?, ...FileOptions }: starts the import
  *   GET    /transfers/ID                       -> TransferStatus

@@ -23,6 +23,7 @@ const descriptions: Readonly<Record<Name, readonly [label: string, hint: string]
     'Encoding',
     'Such as windows-1252, if the file is not UTF-8 and has no byte order mark.',
   ],
+  columns: ['Columns', 'For a table without a header, such as id,name.'],
   separator: ['Separator', 'One character, or tab. By default, the header shows it.'],
   quoting: ['Quoting', 'The word double, none, or backslash for the text format of PostgreSQL.'],
   decimal: ['Decimal', 'The word point or comma. By default, the numbers show it.'],
@@ -58,6 +59,7 @@ export function ImportFields(props: {
         {field('timeZone')}
         {field('format')}
         {field('encoding')}
+        {field('columns')}
         {field('separator')}
         {field('quoting')}
         {field('decimal')}

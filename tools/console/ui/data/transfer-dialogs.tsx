@@ -30,6 +30,10 @@ const formats = {
   sqlite: ['SQLite', 'A file that Deno.openKv opens. The download starts once it is complete.'],
   csv: ['CSV', 'A table for spreadsheets, with a column for each field.'],
 } as const;
+const separators = {
+  ',': ['Comma', 'For spreadsheets that write 1.5, and for most programs.'],
+  ';': ['Semicolon', 'For spreadsheets that write 1,5.'],
+} as const;
 const choices = {
   fail: ['Import nothing', 'The first such key is reported.'],
   skip: ['Skip it', 'The stored entry stays.'],
@@ -50,10 +54,11 @@ export function ExportDialog(props: {
 }): ReactNode {
   const { db, parts, onClose } = props;
   const [format, setFormat] = useState<keyof typeof formats>('ndjson');
+  const [separator, setSeparator] = useState<keyof typeof separators>(',');
   const start = useMutation({
     mutationFn: async () => {
       const path = await openTransfer();
-      const href = downloadUrl(`${path}/export`, { db, prefix: pathOf(parts), format });
+      const href = downloadUrl(`${path}/export`, { db, prefix: pathOf(parts), format, separator });
       Object.assign(document.createElement('a'), { href, download: '' }).click();
       return path;
     },
@@ -82,6 +87,9 @@ export function ExportDialog(props: {
         .
       </p>
       <Choice legend="Format" options={formats} value={format} onChange={setFormat} />
+      {format === 'csv' && (
+        <Choice legend="Separator" options={separators} value={separator} onChange={setSeparator} />
+      )}
       {start.error && <Notice tone="danger">{start.error.message}</Notice>}
       <TransferProgress status={status} verb="Exported" />
     </Dialog>
