@@ -218,9 +218,9 @@ test('an import names a duplicate and resumes there, and splits a batch with too
   );
   const run = async (given: string[], ...args: string[]) =>
     await kvorum(name, ['import', '-', ...args], { stdin: given.join('') });
-  expect(await run(lines, '--dry-run')).toContain('such as duplicates');
+  expect(await run(lines, '--dry-run')).toMatch(/^exit 4: .*\["n","mine"\] in the database$/);
   expect(await run(lines)).toMatch(
-    /^exit 4: .*line 38: the key \["n",37\] .*"by_value".*resumes it$/,
+    /^exit 4: .*line 38: the key \["n",37\] .*by_value.*resumes it$/,
   );
   expect(await run(lines.toSpliced(37, 1))).toMatch(
     /^resuming after 33 entries[^]*imported 44 entries and 5 messages/,

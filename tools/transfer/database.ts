@@ -25,7 +25,7 @@ const blobsAtOnce = { countMax: 32, bytesMax: inlineBlob.chunksMax * inlineBlob.
 
 export type Database = {
   readonly kv: Pick<KvorumClient, 'read' | 'list' | 'atomic' | 'blobs' | 'call'>;
-  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules' | 'setSchedule' | 'cancel'>;
+  readonly queues: Pick<QueueCalls, 'stats' | 'pages' | 'schedules' | 'setSchedule'>;
   /** Leaves out the entries up to this key. */
   readonly startsAfter?: Uint8Array | undefined;
   /** Default: strong reads. */

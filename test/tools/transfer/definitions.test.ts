@@ -86,10 +86,10 @@ test('another definition of a name is refused before any write, unless it is ski
   expect(await to.queues.schedules()).toMatchObject([{ topic: 'mail' }]);
 });
 
-test('an index that cannot be built fails the import, which resumes after a correction', async () => {
+test('an index that cannot be built fails the import, which succeeds after a correction', async () => {
   const [file, to] = [await (await startSource()).save('sqlite'), await start()];
   await to.load(user(2, 'ada'));
-  await expect(to.load(file)).rejects.toThrow(/the index by_email cannot be imported: .*users/);
+  await expect(to.load(file)).rejects.toThrow(/by_email, and so has the key \["users",2\]/);
   await to.kv.atomic({ checks: [], mutations: [{ kind: 'delete', key: encodeKey(['users', 2]) }] });
   await to.load(file);
   expect(await to.names()).toEqual(['by_email', 'open', 'report']);

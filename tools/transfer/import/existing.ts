@@ -1,6 +1,6 @@
 /** Finds the keys of a batch that the target already has. */
 import { limits } from '../../../api/index.ts';
-import { KvorumCallError } from '../../../client/core/index.ts';
+import { KvorumCallError, type ClientEntry } from '../../../client/core/index.ts';
 import { encodeKey } from '../../../api/model/index.ts';
 import type { Database } from '../database.ts';
 import { asBuffer } from '../item.ts';
@@ -20,12 +20,14 @@ export async function findExisting<T extends Keyed>(
 ): Promise<ReadonlySet<T>> {
   // One seek answers the usual case: a sorted source, and nothing in its range.
   if (isAscending(entries) && (await isRangeEmpty(client, entries))) return new Set();
-  const exists = await probe(
+  const held = await readKeys(
     client,
     entries.map(({ key }) => key),
   );
   const repeated = findRepeated(entries);
-  return new Set(entries.filter((entry, at) => exists[at] === true || repeated.has(entry)));
+  return new Set(
+    entries.filter((entry, at) => held[at]?.versionstamp !== undefined || repeated.has(entry)),
+  );
 }
 
 export function findRepeated<T extends Keyed>(entries: readonly T[]): ReadonlySet<T> {
@@ -71,16 +73,20 @@ export async function hasNoKey(
   return true;
 }
 
-async function probe(client: Client, keys: readonly Uint8Array[]): Promise<readonly boolean[]> {
+/** Takes several requests if the values exceed one response. */
+export async function readKeys(
+  client: Client,
+  keys: readonly Uint8Array[],
+  options: { readonly withPrimaryKey?: boolean } = {},
+): Promise<readonly ClientEntry[]> {
   try {
-    const { entries } = await client.read(keys);
-    return entries.map(({ versionstamp }) => versionstamp !== undefined);
+    return (await client.read(keys, options)).entries;
   } catch (error) {
     const isTooLarge = error instanceof KvorumCallError && error.code === 'ANSWER_TOO_LARGE';
     if (!isTooLarge || keys.length <= safeKeysMax) throw error;
     return [
-      ...(await probe(client, keys.slice(0, safeKeysMax))),
-      ...(await probe(client, keys.slice(safeKeysMax))),
+      ...(await readKeys(client, keys.slice(0, safeKeysMax), options)),
+      ...(await readKeys(client, keys.slice(safeKeysMax), options)),
     ];
   }
 }

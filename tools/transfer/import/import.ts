@@ -9,14 +9,18 @@ import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
 import { recordImportTime } from '../import-times.ts';
-import { describe, type Message, type Notes, type Pages, type Source } from '../item.ts';
+import { describe } from '../item.ts';
+import type { Entry, Message, Notes, Pages, Source } from '../item.ts';
 import { batchesOf, halvesOf, type Batch } from './batches.ts';
 import { findExisting, findRepeated, hasNoKey } from './existing.ts';
 import { identifyMessages, KnownMessages, recordMessages } from './known-messages.ts';
 import { Marker, noProgress, type ImportCounts, type ImportProgress } from './marker.ts';
+import { OldMarkers, sampleAfter } from './old-markers.ts';
 import { SourceDefinitions } from './source-definitions.ts';
 import { SourceStamps } from './source-stamps.ts';
 import { StampedKeys, type StampChoice } from './stamped-keys.ts';
+import type { Step, Write } from './unique-order.ts';
+import { findUnique, UniqueValues, type UniqueIndex } from './unique-values.ts';
 import { isRefusedByIndex, mutationsOf, noteUnusedRules, refused, toEnqueue } from './writes.ts';
 import type { ExpiryRule, Keyed } from './writes.ts';
 
@@ -63,11 +67,14 @@ class Import {
   readonly #stamps: SourceStamps;
   readonly #definitions: SourceDefinitions;
   readonly #known: KnownMessages;
+  readonly #oldMarkers: OldMarkers;
+  /** The entries that the check has seen. Their ids are their positions in the source. */
+  #unique: UniqueValues | undefined;
   #progress = noProgress;
   /** The id of the upload to which the next chunk may belong. */
   #upload = 0;
   #wasEmpty: boolean | undefined;
-  #indexes: readonly { readonly name: string; readonly key: Uint8Array }[] = [];
+  #indexes: readonly (UniqueIndex & { readonly key: Uint8Array })[] = [];
 
   constructor(source: Source, database: Database, options: ImportOptions) {
     this.#source = source;
@@ -77,6 +84,7 @@ class Import {
     this.#keys = new StampedKeys(options);
     this.#definitions = new SourceDefinitions(database, options);
     this.#known = new KnownMessages(database);
+    this.#oldMarkers = new OldMarkers(database);
     const name = source.name + this.#keys.setting;
     this.#marker = new Marker(database.kv, { name, prefix: options.prefix }, noProgress);
   }
@@ -86,9 +94,10 @@ class Import {
     const marker = this.#marker;
     await marker.load();
     const indexes = await listIndexes(this.#database.kv);
-    this.#indexes = indexes.map(({ name }) => ({ name, key: encodeKey([name]) }));
-    if (isDryRun && indexes.length > 0)
-      notes?.add('a dry run does not find values that an index refuses, such as duplicates');
+    this.#indexes = indexes.map((index) => ({ ...index, key: encodeKey([index.name]) }));
+    if (isDryRun && indexes.some(({ unique }) => !unique))
+      notes?.add('a dry run does not check the limits of the indexes that are not unique');
+    if (!isDryRun) await this.#oldMarkers.load(marker.key);
     if (marker.exists && !isDryRun) {
       await marker.claim();
       await recordMessages(this.#database, marker.progress.unrecorded);
@@ -96,7 +105,9 @@ class Import {
     const from = restarts ? noProgress : marker.progress;
     if (from.units > 0) onProgress('resuming', from);
     try {
-      if (isDryRun || this.#source.isRepeatable) await this.#pass(from, { isWritten: false });
+      if (isDryRun || this.#source.isRepeatable) await this.#checkSource(from);
+      for (const steps of isDryRun ? [] : (this.#unique?.commits({ all: false }) ?? []))
+        await this.#exchangeValues(steps);
       if (!isDryRun) await this.#pass(from, { isWritten: true });
       // An older release may have written all entries before it was stopped.
       if (!isDryRun && marker.exists) await this.#stamps.pass(marker);
@@ -107,6 +118,8 @@ class Import {
       const isUntouched = error instanceof TransferError && marker.progress.units === 0;
       if (isUntouched && !isDryRun) await marker.remove();
       throw error;
+    } finally {
+      this.#unique?.close();
     }
     const { known } = this.#progress;
     if (known > 0)
@@ -114,7 +127,47 @@ class Import {
         `messages were skipped, because they are queued or were imported before: ${known}`,
       );
     await report(this.#progress);
-    if (!isDryRun) await marker.remove();
+    if (isDryRun) return;
+    await this.#oldMarkers.remove();
+    await marker.remove();
+  }
+
+  /** Reads the source again if it defines a unique index after its first entries. */
+  async #checkSource(from: ImportProgress): Promise<void> {
+    const { notes } = this.#options;
+    await this.#pass(from, { isWritten: false });
+    const unique = (this.#unique ??= this.#openUnique());
+    if (unique.isFor(findUnique(this.#indexes, this.#definitions.indexes)))
+      return await unique.check({ notes });
+    unique.close();
+    this.#unique = undefined;
+    if (this.#source.isRepeatable) await this.#checkSource(from);
+    else notes?.add('duplicates were not checked, because an index is defined after the entries');
+  }
+
+  #openUnique(): UniqueValues {
+    const indexes = findUnique(this.#indexes, this.#definitions.indexes);
+    const keepsLast = this.#options.ifExists === 'overwrite';
+    return new UniqueValues(this.#database, indexes, { keepsLast });
+  }
+
+  /** Writes the entries that take each other's unique values, which an index would refuse in the source's order. */
+  async #exchangeValues(steps: readonly Step<Write>[]): Promise<void> {
+    const marker = this.#marker;
+    this.#options.onProgress('importing', marker.progress);
+    await this.#stamps.pass(marker);
+    const mutations = steps.flatMap(({ kind, key, write }): readonly Mutation[] =>
+      kind === 'remove' ? [{ kind: 'delete', key }] : write.mutations,
+    );
+    try {
+      await marker.commit({ checks: [], mutations }, marker.progress);
+    } catch (error) {
+      const [first, second] = steps;
+      if (!isRefusedByIndex(error) || first === undefined) throw error;
+      if (second === undefined) throw refused(first, error.message);
+      await this.#exchangeValues(steps.slice(0, steps.length >> 1));
+      await this.#exchangeValues(steps.slice(steps.length >> 1));
+    }
   }
 
   /** Reads the next batch while the one before waits for the cluster. */
@@ -148,17 +201,35 @@ class Import {
     const onHeld = (entries: number): void => onProgress('checking', { ...noProgress, entries });
     const mapped =
       isWritten && !isRepeatable ? keys.mapOnce(pages, notes, onHeld) : keys.map(pages, notes);
-    return identifyMessages(this.#stamps.watch(mapped));
+    return identifyMessages(this.#oldMarkers.watch(this.#stamps.watch(mapped)));
   }
 
   async #check(batch: Batch): Promise<void> {
     const { ifExists, isDryRun, onProgress } = this.#options;
     const plan = isDryRun ? await this.#sift(this.#plan(batch)) : this.#plan(batch);
     if (ifExists === 'fail') requireNone(await this.#findBeforeWriting(plan.entries));
-    const countsSkipped = ifExists === 'skip' && isDryRun;
-    const skipped = countsSkipped ? (await this.#findBeforeWriting(plan.entries)).size : 0;
-    this.#progress = this.#after(batch, plan, skipped);
+    const unique = (this.#unique ??= this.#openUnique());
+    const covered = plan.entries.filter(({ key }) => unique.covers(key));
+    const skipped =
+      ifExists === 'skip'
+        ? await this.#findBeforeWriting(isDryRun ? plan.entries : covered)
+        : new Set<Keyed>();
+    const written = new Set(covered).difference(skipped);
+    // Only an entry that overwrites another can free a value, and only in an index that exists.
+    const mayExchange =
+      ifExists === 'overwrite' && !isDryRun && this.#indexes.some((index) => index.unique);
+    for (const [at, unit] of written.size > 0 ? batch.units.entries() : []) {
+      if (unit.kind === 'message' || !written.has(unit)) continue;
+      unique.add(batch.start.units + at, unit, mayExchange ? this.#toEarlyWrite(unit) : undefined);
+    }
+    this.#progress = this.#after(batch, plan, isDryRun ? skipped.size : 0);
     onProgress('checking', this.#progress);
+  }
+
+  /** A blob is not uploaded before its turn, so until then its key is only freed. */
+  #toEarlyWrite(unit: Keyed): Write {
+    if (unit.kind === 'chunk') return { mutations: [{ kind: 'delete', key: unit.key }] };
+    return { mutations: this.#toWrite([unit], [], new Map()).mutations };
   }
 
   /** Halves a refused batch: it may only have too many index entries, and otherwise that finds the entry to name. */
@@ -168,14 +239,31 @@ class Import {
     } catch (error) {
       const [first, second] = batch.units;
       if (!isRefusedByIndex(error) || first === undefined) throw error;
-      if (second === undefined) throw refused(first, error.message);
+      if (second === undefined) {
+        if (first.kind === 'entry') await this.#requireNoDuplicate(first);
+        throw refused(first, error.message);
+      }
       for (const half of halvesOf(batch)) await this.#write(half);
+    }
+  }
+
+  /** A node's refusal names neither the value nor the other entry. */
+  async #requireNoDuplicate(entry: Entry): Promise<void> {
+    const ready = this.#indexes.filter(({ state }) => state === 'ready');
+    const unique = new UniqueValues(this.#database, findUnique(ready));
+    try {
+      unique.add(0, entry);
+      await unique.check();
+    } finally {
+      unique.close();
     }
   }
 
   async #commit(batch: Batch): Promise<void> {
     const { ifExists, onProgress } = this.#options;
     onProgress('importing', this.#progress);
+    if (!this.#marker.exists)
+      this.#marker.progress = { ...noProgress, sample: sampleAfter([], batch.units) };
     await this.#stamps.pass(this.#marker);
     const chunks = batch.units.filter((unit) => unit.kind === 'chunk');
     const uploads = new Map<Keyed, number>(
@@ -191,9 +279,17 @@ class Import {
       entries = entries.filter((entry) => !existing.has(entry));
     };
     if (ifExists !== 'overwrite') leaveOut(findRepeated(entries));
+    // An index may refuse a value that a later entry of the same key overwrites.
+    const superseded = new Set(
+      batch.units.filter(
+        (unit, at) =>
+          unit.kind === 'entry' && this.#unique?.isSuperseded(batch.start.units + at, unit.key),
+      ),
+    );
     for (;;) {
       const progress = this.#after(batch, plan, plan.entries.length - entries.length);
-      const write = this.#toWrite(entries, plan.messages, uploads);
+      const latest = entries.filter((entry) => !superseded.has(entry));
+      const write = this.#toWrite(latest, plan.messages, uploads);
       const failed = new Set(await this.#marker.commit(write, progress));
       if (failed.size === 0) break;
       leaveOut(new Set(entries.filter((_, at) => failed.has(at))));
@@ -232,7 +328,7 @@ class Import {
     return { ...plan, messages, unrecorded, known: plan.messages.length - messages.length };
   }
 
-  #after({ end }: Batch, plan: Plan, skipped: number): ImportProgress {
+  #after({ units, end }: Batch, plan: Plan, skipped: number): ImportProgress {
     const before = this.#progress;
     return {
       units: end.units,
@@ -244,6 +340,7 @@ class Import {
       expired: before.expired + plan.expired,
       known: before.known + plan.known,
       unrecorded: plan.unrecorded,
+      sample: sampleAfter(before.sample, units),
     };
   }
 

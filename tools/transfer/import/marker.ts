@@ -12,7 +12,7 @@ import { encodeKey, importMarkerPart, logIndexOfVersionstamp } from '../../../ap
 import { TransferError } from '../errors.ts';
 import { asBuffer, isUnder, rangeOf } from '../item.ts';
 
-const markerPrefix = encodeKey([importMarkerPart]);
+export const markerPrefix = encodeKey([importMarkerPart]);
 /** Each has the client's whole timeout. */
 const attemptsMax = 3;
 
@@ -38,6 +38,8 @@ export type ImportProgress = ImportCounts &
     readonly known: number;
     /** The ids of the last commit's messages. No commit can store their records, so a later run does that if need be. */
     readonly unrecorded: readonly string[];
+    /** Checksums of some keys that were imported, by which `OldMarkers` recognizes a corrected source. */
+    readonly sample: readonly number[];
   };
 
 export const noProgress: ImportProgress = {
@@ -49,6 +51,7 @@ export const noProgress: ImportProgress = {
   expired: 0,
   known: 0,
   unrecorded: [],
+  sample: [],
 };
 
 type Client = Pick<KvorumClient, 'read' | 'atomic'>;
@@ -80,6 +83,10 @@ export class Marker<Stored extends { readonly units: number }> {
       .slice(0, 16);
     this.#client = client;
     this.#key = Buffer.concat([markerPrefix, encodeKey([this.id])]);
+  }
+
+  get key(): Uint8Array {
+    return this.#key;
   }
 
   get exists(): boolean {

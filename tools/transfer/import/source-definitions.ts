@@ -1,8 +1,8 @@
 /**
- * Creates the indexes and schedules of a source. They come after the entries: a duplicate then keeps no entry out, and no
- * tick finds half of the data.
+ * Creates the indexes and schedules of a source. They come after the entries, so that no tick finds half of the
+ * data.
  */
-import { encodeKey, isSameIndex } from '../../../api/model/index.ts';
+import { encodeKey, isSameIndex, type IndexDefinition } from '../../../api/model/index.ts';
 import { IndexCalls, KvorumCallError } from '../../../client/core/index.ts';
 import type { Database } from '../database.ts';
 import { definitionToJson, toScheduleDefinition } from '../definitions.ts';
@@ -32,6 +32,13 @@ export class SourceDefinitions {
   constructor(database: Database, options: Options) {
     this.#database = database;
     this.#options = options;
+  }
+
+  /** The indexes that `create` will create, as far as the source has been read. A new index reads buffers. */
+  get indexes(): readonly IndexDefinition[] {
+    return [...this.#wanted]
+      .filter((definition) => definition.kind === 'index')
+      .map((index) => Object.assign({ readsBuffers: true }, index));
   }
 
   /** Yields the entries and messages, and keeps the definitions. Rejects with `TransferError`. */

@@ -54,6 +54,14 @@ export function mutationsOf(
   return [expiring({ kind: 'setBlob', key: unit.key, blob: upload, bytes: unit.blobBytes }, unit)];
 }
 
+/** At least what the mutations add to a commit, their checks included. */
+export function bytesOfMutations(mutations: readonly Mutation[]): number {
+  return mutations.reduce(
+    (sum, each) => sum + 2 * each.key.length + ('value' in each ? each.value.bytes.length : 0),
+    0,
+  );
+}
+
 export function toEnqueue(message: Message): EnqueueRequest {
   return { delayMs: 0, deadlineMs: message.dueMs, deduplicationKey: new Uint8Array(), ...message };
 }

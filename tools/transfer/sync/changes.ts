@@ -1,11 +1,16 @@
 /** Commits the differences of a pass in batches. A change fails if another client has written its key meanwhile. */
 import { limits } from '../../../api/index.ts';
 import type { Mutation } from '../../../api/model/index.ts';
+import { hexOf } from '../../../base/byte-arrays.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { batchBytesMax, bytesOf } from '../import/batches.ts';
 import type { SourceStamps } from '../import/source-stamps.ts';
-import { isRefusedByIndex, refused, toEnqueue, type Keyed } from '../import/writes.ts';
+import type { Step } from '../import/unique-order.ts';
+import { findUnique, UniqueValues } from '../import/unique-values.ts';
+import { bytesOfMutations, isRefusedByIndex, refused, toEnqueue } from '../import/writes.ts';
+import type { Keyed } from '../import/writes.ts';
+import { listIndexes } from '../indexes.ts';
 import { describe, type Entry, type Message } from '../item.ts';
 import { findOldChunks } from './blob-copy.ts';
 import { indexOf, type SyncLedger } from './ledger.ts';
@@ -13,8 +18,6 @@ import { hashOf } from './messages.ts';
 
 /** Each mutation has a check, and so has the marker. */
 const slotsMax = limits.checksMax - 1;
-/** The changes that an index has refused wait in memory, up to this size. */
-const deferredBytesMax = 64 * 1024 * 1024;
 
 /** What is committed together. */
 export type Change = {
@@ -38,8 +41,9 @@ export class Changes {
   #batch: Change[] = [];
   #size = { slots: 0, bytes: 0 };
   #committing = Promise.resolve();
-  readonly #deferred: { readonly change: Change; readonly error: TransferError }[] = [];
-  #deferredBytes = 0;
+  /** The changes from the commits that a unique index has refused. */
+  #deferred: UniqueValues<Change> | undefined;
+  #deferredCount = 0;
 
   constructor(options: Options) {
     this.#options = options;
@@ -79,21 +83,20 @@ export class Changes {
     await this.#committing;
   }
 
-  /** A unique value may have moved to another key. The index takes the value once its former key has changed, or with that change. */
+  /** Commits the deferred changes too. Every other key has its last value by then, so a duplicate is one for good. */
   async finish(): Promise<void> {
     await this.flush();
-    for (let [first] = this.#deferred; first !== undefined; [first] = this.#deferred) {
-      const changes = this.#deferred.splice(0).map(({ change }) => change);
-      this.#deferredBytes = 0;
-      for (const change of changes) await this.add(change);
-      await this.flush();
-      if (this.#deferred.length === changes.length) throw first.error;
-    }
+    await this.#deferred?.check();
+    for (const steps of this.#deferred?.commits({ all: true }) ?? [])
+      await this.#commit(steps.map(toChange), { mayDefer: false });
+    await this.stop();
   }
 
-  /** Resolves once no commit is in flight. */
+  /** Resolves once no commit is in flight. Drops the deferred changes. */
   async stop(): Promise<void> {
     await this.#committing.catch(() => undefined);
+    this.#deferred?.close();
+    this.#deferred = undefined;
   }
 
   async #send(): Promise<void> {
@@ -101,15 +104,14 @@ export class Changes {
     [this.#batch, this.#size] = [[], { slots: 0, bytes: 0 }];
     await this.#committing;
     if (batch.length === 0) return;
-    this.#committing = this.#commit(batch);
+    this.#committing = this.#commit(batch, { mayDefer: true });
     // The next call reports a failure.
     this.#committing.catch(() => undefined);
   }
 
-  async #commit(batch: readonly Change[]): Promise<void> {
+  async #commit(batch: readonly Change[], options: { readonly mayDefer: boolean }): Promise<void> {
     const { ledger, stamps, onWrite } = this.#options;
-    const mutations = batch.flatMap((change) => change.mutations);
-    const held = batch.flatMap((change) => change.held);
+    const { mutations, held } = merge(batch);
     const messages = batch.flatMap(({ message }) => message ?? []);
     const enqueuedDigest = messages.reduce((sum, message) => sum + hashOf(message), 0n);
     onWrite();
@@ -132,28 +134,58 @@ export class Changes {
     } catch (error) {
       const [change, second] = batch;
       if (!isRefusedByIndex(error) || change === undefined) throw error;
-      if (second === undefined) return this.#defer(change, error.message);
-      await this.#commit(batch.slice(0, batch.length >> 1));
-      await this.#commit(batch.slice(batch.length >> 1));
+      const mayDefer = options.mayDefer && error.code === 'UNIQUE_VIOLATION';
+      const rest = mayDefer ? await this.#defer(batch) : batch;
+      if (rest.length === 0) return;
+      if (rest.length < batch.length) return await this.#commit(rest, options);
+      // The commit may have too many index entries. Otherwise the halves find the entry to name.
+      if (second === undefined) throw refused(change.mutations[0] ?? {}, error.message);
+      await this.#commit(batch.slice(0, batch.length >> 1), options);
+      await this.#commit(batch.slice(batch.length >> 1), options);
     }
   }
 
-  #defer(change: Change, reason: string): void {
-    const error = refused(
-      change.mutations[0] ?? {},
-      `${reason.replace(/\.$/, '')}; correct the source, or drop the index until the import is done`,
-    );
-    this.#deferredBytes += bytesOfChange(change) + 4096;
-    if (this.#deferredBytes > deferredBytesMax) throw error;
-    this.#deferred.push({ change, error });
+  /** A unique value may have moved from a key that the pass has yet to change. Returns the changes that need not wait. */
+  async #defer(batch: readonly Change[]): Promise<readonly Change[]> {
+    const { database } = this.#options;
+    this.#deferred ??= new UniqueValues(database, findUnique(await listIndexes(database.kv)));
+    const rest: Change[] = [];
+    for (const change of batch) {
+      // The header of an inline blob comes after its chunks.
+      const set = change.mutations.findLast(({ kind }) => kind === 'set');
+      if (set !== undefined && 'value' in set && this.#deferred.covers(set.key))
+        this.#deferred.add(this.#deferredCount++, set, change);
+      else rest.push(change);
+    }
+    return rest;
   }
 }
 
+function toChange({ kind, key, write }: Step<Change>): Change {
+  if (kind === 'write') return write;
+  const at = write.mutations.findLastIndex((mutation) => mutation.kind === 'set');
+  if (kind === 'restore') return { ...write, held: write.held.with(at, undefined) };
+  return { mutations: [{ kind: 'delete', key }], held: [write.held[at]] };
+}
+
+/** Checks see the state before the commit. So a key that is removed and restored has its last mutation, and its first entry. */
+function merge(batch: readonly Change[]): { mutations: Mutation[]; held: (Entry | undefined)[] } {
+  const mutations: Mutation[] = [];
+  const held: (Entry | undefined)[] = [];
+  const positions = new Map<string, number>();
+  for (const change of batch) {
+    for (const [at, mutation] of change.mutations.entries()) {
+      const name = hexOf(mutation.key);
+      const position = positions.get(name) ?? held.push(change.held[at]) - 1;
+      positions.set(name, position);
+      mutations[position] = mutation;
+    }
+  }
+  return { mutations, held };
+}
+
 function bytesOfChange({ mutations, message }: Change): number {
-  return mutations.reduce(
-    (sum, each) => sum + 2 * each.key.length + ('value' in each ? each.value.bytes.length : 0),
-    message ? bytesOf(message) : 0,
-  );
+  return bytesOfMutations(mutations) + (message ? bytesOf(message) : 0);
 }
 
 function writtenMeanwhile(entry: { readonly key?: Uint8Array }): TransferError {
