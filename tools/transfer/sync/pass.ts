@@ -3,6 +3,7 @@ import { compareBytes } from '../../../base/byte-arrays.ts';
 import { joinBlobs, requireWholeBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import { OldMarkers } from '../import/old-markers.ts';
 import { SourceDefinitions } from '../import/source-definitions.ts';
 import { SourceStamps } from '../import/source-stamps.ts';
 import { validate } from '../import/validate.ts';
@@ -24,6 +25,7 @@ import {
   writtenDuringPass,
   type Survey,
 } from './survey.ts';
+import { requireUnique } from './unique-source.ts';
 
 /** How the database differed from the source. A blob counts as one entry. */
 export type Differences = {
@@ -103,7 +105,12 @@ class Pass {
     }
     const ifExists = mode === 'verify' ? 'skip' : 'overwrite';
     const definitions = new SourceDefinitions(database, { ifExists, notes });
-    const selected = this.#selection.read(source, surveyed.cuts, definitions);
+    const oldMarkers = new OldMarkers(database);
+    if (mode === 'write') await oldMarkers.load();
+    const read = oldMarkers.watch(this.#selection.read(source, surveyed.cuts, definitions));
+    const selected = source.isRepeatable
+      ? requireUnique(read, database, definitions, this.#options)
+      : read;
     // Otherwise `pair` would take the chunks of the database's blob for extra entries, before the refusal.
     const pages = stamps.watch(requireWholeBlobs(selected));
     const held = listEntries(database, prefix);
@@ -118,6 +125,7 @@ class Pass {
       throw error;
     }
     if (mode === 'write') await this.#finish(surveyed.index);
+    await oldMarkers.remove();
     if (mode !== 'verify') await definitions.create({ isDryRun: mode === 'dryRun', onWrite });
     return this.#found;
   }
