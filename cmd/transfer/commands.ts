@@ -12,6 +12,7 @@ import {
   targetFilesHelp,
 } from './file-options.ts';
 import { conflictChoices, type RawExport, type RawImport } from './options.ts';
+import { addRewriteOptions } from './rewrite-options.ts';
 
 const importHelp = `
 SOURCE is one of these; a file may be compressed with gzip:
@@ -19,7 +20,8 @@ ${sourceFilesHelp}
   a URL            of any KV Connect server
 
 A file is checked before anything is written. To resume an import that was
-stopped, run the same command again.
+stopped, run the same command again. A pass of --sync remembers how it reads
+its source, for later passes and --verify.
 
 Examples:
   kvorum import app.sqlite3 --dry-run
@@ -42,7 +44,7 @@ export function transferCommands(deps: {
   readonly io: CommandIo;
   readonly clock: Clock;
 }): readonly Command[] {
-  const importCommand = addSourceOptions(new Command('import'))
+  const importCommand = addRewriteOptions(addSourceOptions(new Command('import')))
     .description('copy entries and messages from a file or another server')
     .argument('<source>', 'file, KV Connect URL, or - for standard input')
     .option('--prefix <key>', 'only the entries under this prefix, and no messages or schedules')
@@ -56,21 +58,13 @@ export function transferCommands(deps: {
     .option('--restart', 'start over instead of resuming an unfinished import')
     .option('--sync', 'write only what differs, so that the import can be repeated')
     .option('--delete', 'with --sync: also delete what the source lacks')
+    .option('--allow-mass-delete', 'with --delete: go on although more than half would be deleted')
     .option('--discard-changes', 'with --sync: go on although others have written to the database')
     .option('--verify', 'compare the source with the database, and exit with 4 if they differ')
     .option(
-      '--expire <prefix=time>',
-      'expiry for the entries under a prefix that have none, as in sessions/=7d; can be repeated',
+      '--forget <option>',
+      'drop an option that the last pass remembered, such as expire, or all; can be repeated',
       collect,
-    )
-    .option(
-      '--map-versionstamps <prefix>',
-      "keep the order of keys that hold Deno Deploy's versionstamps; can be repeated",
-      collect,
-    )
-    .option(
-      '--keep-versionstamps',
-      "leave Deno Deploy's versionstamps in keys unchanged, although new keys sort before them",
     )
     .option('--dry-run', 'check the source and count, but write nothing')
     .addHelpText('after', importHelp)

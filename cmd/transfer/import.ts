@@ -1,24 +1,29 @@
 /** The action of `kvorum import`. */
-import { encodeKey } from '../../api/model/index.ts';
-import { importItems, openFile, openStream } from '../../tools/transfer/index.ts';
-import type { ImportCounts, Rewrites, Source } from '../../tools/transfer/index.ts';
+import {
+  importItems,
+  openFile,
+  openStream,
+  withFieldExpiries,
+} from '../../tools/transfer/index.ts';
+import type { ImportCounts, Source } from '../../tools/transfer/index.ts';
 import { parseChoice } from '../input/choice.ts';
-import { parseDuration } from '../input/duration.ts';
 import { valueOf } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
-import { parsePrefix } from '../kv/key-syntax.ts';
 import { CommandError, describeFailure, UsageError } from '../common/errors.ts';
-import { requireNoFileOptions } from './file-options.ts';
+import { readFileOptions, requireNoFileOptions, type FileOptions } from './file-options.ts';
 import { conflictChoices, type RawImport } from './options.ts';
+import { recallSettings } from './remembered.ts';
+import { readRewrites } from './rewrites.ts';
 import { describeCounts, TransferRun, type TransferDeps } from './run.ts';
-import { chooseUrl, reportCost, requireNoUrlOptions, type ChosenSource } from './source-options.ts';
+import { chooseUrl, reportCost, requireNoUrlOptions } from './source-options.ts';
 import { isComparing, runSync } from './sync.ts';
 
 export async function runImport(given: string, raw: RawImport, deps: TransferDeps): Promise<void> {
   const run = new TransferRun(raw, deps);
   const ifExists = valueOf('--if-exists', parseChoice(raw.ifExists ?? 'fail', conflictChoices));
   const compares = isComparing(given, raw);
-  const rewrites = readRewrites(raw);
+  // A mistake in a flag is reported without a cluster too.
+  readRewrites(raw, run.notes);
   const { name, open } = await chooseSource(given, raw, { ...deps, run });
   const { prefix, isDryRun } = run;
   const state = { hasBegun: false, isDone: false };
@@ -42,12 +47,23 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
   };
   try {
     await run.connect(name, async (database) => {
-      const source = await open();
+      const settings = compares ? await recallSettings(given, raw, { database, run }) : {};
+      const resolved = { ...raw, ...settings };
+      const rewrites = readRewrites(resolved, run.notes);
+      const opened = await open(readFileOptions(resolved));
+      const source = withFieldExpiries(opened, rewrites.expiries, run.notes);
       try {
         const onBegun = (): void => void (state.hasBegun = true);
         const { clock } = deps;
         if (compares)
-          return await runSync(source, database, { raw, run, rewrites, clock, onBegun });
+          return await runSync(source, database, {
+            raw: resolved,
+            run,
+            rewrites,
+            settings,
+            clock,
+            onBegun,
+          });
         const options = {
           ...rewrites,
           prefix,
@@ -77,38 +93,27 @@ export async function runImport(given: string, raw: RawImport, deps: TransferDep
   }
 }
 
-function readRewrites(raw: RawImport): Rewrites {
-  const { expire = [], mapVersionstamps = [], keepVersionstamps = false } = raw;
-  const expiries = expire.map((text) => {
-    const at = text.lastIndexOf('=');
-    if (at === -1)
-      throw new UsageError(`--expire: "${text}" needs a prefix and a time, as in sessions/=7d`);
-    const ms = valueOf('--expire', parseDuration(text.slice(at + 1), { min: 1 }));
-    return { prefix: encodeKey(parsePrefix(text.slice(0, at).trim())), ms };
-  });
-  const mappedPrefixes = mapVersionstamps.map((text) => encodeKey(parsePrefix(text)));
-  return { expiries, mappedPrefixes, keepsVersionstamps: keepVersionstamps };
-}
-
 async function chooseSource(
   given: string,
   raw: RawImport,
   deps: TransferDeps & { readonly run: TransferRun },
-): Promise<ChosenSource> {
+): Promise<{ readonly name: string; readonly open: (file: FileOptions) => Promise<Source> }> {
   const { io, run } = deps;
-  const { prefix, notes, file } = run;
+  const { prefix, notes } = run;
   if (/^https?:\/\//i.test(given)) {
-    requireNoFileOptions(file);
+    requireNoFileOptions(run.file);
     return await chooseUrl(given, raw, deps);
   }
   if (/^s3:\/\//i.test(given))
     throw new UsageError(`${given}: a backup in S3 is read by kvorum backup restore`);
   requireNoUrlOptions(raw);
-  const options = { ...file, prefix, notes };
   if (given !== '-')
-    return { name: given, open: async () => await openFile(expandHome(given), options) };
+    return {
+      name: given,
+      open: async (file) => await openFile(expandHome(given), { ...file, prefix, notes }),
+    };
   return {
     name: 'standard input',
-    open: async () => await openStream('-', io.streamStdin(), options),
+    open: async (file) => await openStream('-', io.streamStdin(), { ...file, prefix, notes }),
   };
 }

@@ -17,7 +17,9 @@ export type RawImport = RawTransfer & {
   readonly restart?: boolean;
   readonly sync?: boolean;
   readonly delete?: boolean;
+  readonly allowMassDelete?: boolean;
   readonly discardChanges?: boolean;
+  readonly forget?: readonly string[];
   readonly verify?: boolean;
   readonly expire?: readonly string[];
   readonly mapVersionstamps?: readonly string[];

@@ -1,7 +1,13 @@
 /** `kvorum import` with `--sync` or `--verify`. */
 import type { Clock } from '../../base/clock.ts';
 import { recordImportTime, syncItems } from '../../tools/transfer/index.ts';
-import type { Database, Rewrites, Source, VerifyOptions } from '../../tools/transfer/index.ts';
+import type {
+  Database,
+  Rewrites,
+  Settings,
+  Source,
+  VerifyOptions,
+} from '../../tools/transfer/index.ts';
 import { UsageError } from '../common/errors.ts';
 import type { RawImport } from './options.ts';
 import { describeCounts, type TransferRun } from './run.ts';
@@ -13,6 +19,10 @@ export function isComparing(given: string, raw: RawImport): boolean {
   const [syncs, verifies] = [raw.sync === true, raw.verify === true];
   if (!syncs && (raw.delete === true || raw.discardChanges === true))
     throw new UsageError(`${raw.delete === true ? '--delete' : '--discard-changes'} needs --sync`);
+  if (raw.allowMassDelete === true && raw.delete !== true)
+    throw new UsageError('--allow-mass-delete needs --sync and --delete');
+  if (!syncs && !verifies && raw.forget !== undefined)
+    throw new UsageError('--forget needs --sync or --verify; a plain import remembers nothing');
   if ((syncs || verifies) && (raw.ifExists !== undefined || raw.restart === true))
     throw new UsageError(
       '--sync and --verify compare every key, and take no --if-exists or --restart',
@@ -26,6 +36,7 @@ type Pass = {
   readonly raw: RawImport;
   readonly run: TransferRun;
   readonly rewrites: Rewrites;
+  readonly settings: Settings;
   readonly clock: Clock;
   readonly onBegun: () => void;
 };
@@ -33,7 +44,7 @@ type Pass = {
 export async function runSync(
   source: Source,
   database: Database,
-  { raw, run, rewrites, clock, onBegun }: Pass,
+  { raw, run, rewrites, settings, clock, onBegun }: Pass,
 ): Promise<void> {
   const { prefix, notes, isDryRun } = run;
   // Otherwise the comparison reads a sorted copy.
@@ -51,8 +62,11 @@ export async function runSync(
       clock,
       mode: isDryRun ? 'dryRun' : 'write',
       deletes,
+      settings,
+      allowsMassDelete: raw.allowMassDelete === true,
       discardsChanges: raw.discardChanges === true,
       onProgress,
+      onWait: () => run.note('an earlier pass has not ended; waiting to see whether it still runs'),
       onWrite: onBegun,
     }),
   );

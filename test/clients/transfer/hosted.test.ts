@@ -95,10 +95,7 @@ test('mapped keys keep their order, in repeats too, and new keys come after them
   const flags = ['--map-versionstamps', 'chat/'];
   expect(await sync(...flags)).toContain('mapped from 0100… to 0001…: 2000');
   post(2000);
-  expect(await sync('--delete', '--keep-versionstamps')).toContain(
-    'the last pass had other --expire or --map-versionstamps',
-  );
-  expect(await sync(...flags, '--delete')).toContain('1 added, 1 changed, 0 deleted');
+  expect(await sync('--delete')).toContain('1 added, 1 changed, 0 deleted');
   hosted.set(['chat', 'lobby', '007'], 'between the two forms');
   expect(await sync(...flags, '--delete')).toContain('1 added, 0 changed, 0 deleted');
   hosted.delete(['chat', 'lobby', '007']);

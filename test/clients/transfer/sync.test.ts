@@ -152,7 +152,7 @@ test('a pass with --discard-changes that fails leaves the database protected', a
   hosted.onRead = () => 503;
   expect(await sync('--discard-changes', '--source-wait', '0')).toMatch(/^exit 6/);
   hosted.onRead = () => undefined;
-  expect(await sync('--delete')).toContain('--discard-changes did not finish');
+  expect(await sync('--delete')).toContain('no --sync of this prefix wrote');
 });
 
 test('a partial list deletes nothing', async () => {
@@ -215,14 +215,7 @@ test('the longest prefix gives the expiry, and a repeat does not extend it', asy
   expect(await sync(...flags)).toContain('1 added, 0 changed');
   expect(await expiries()).toEqual(before);
   expect(await verify()).toContain('equals');
-  expect(await sync()).toContain('the last pass had other --expire');
-  const corrected = await sync(
-    '--expire',
-    '["users",2]=7d',
-    '--expire',
-    'typo=1h',
-    '--discard-changes',
-  );
+  const corrected = await sync('--expire', '["users",2]=7d', '--expire', 'typo=1h');
   expect(corrected).toContain('no effect for the key ["typo"]');
   expect((await expiries()).map((at) => at && Math.round((at - Date.now()) / 86_400_000))).toEqual([
     7,

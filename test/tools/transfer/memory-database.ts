@@ -1,5 +1,7 @@
 import { Readable } from 'node:stream';
 import { onTestFinished } from 'vitest';
+import { asMonotonicMs } from '../../../base/brand.ts';
+import { withWall } from '../../../base/clock.ts';
 import { SystemClock, SystemRandom } from '../../../base/system.ts';
 import { Channel, KvorumClient, QueueCalls } from '../../../client/core/index.ts';
 import { openMemoryNode } from '../../../node/index.ts';
@@ -10,6 +12,12 @@ import type { SyncOptions } from '../../../tools/transfer/sync/options.ts';
 import { collect } from './fixtures.ts';
 
 const clock = new SystemClock();
+/** Each look at the monotonic time takes a minute, so a pass does not wait for one that was killed. */
+let minutes = 0;
+const hurriedClock = {
+  ...withWall(clock, () => clock.wall()),
+  monotonic: () => asMonotonicMs(60_000 * (minutes += 1)),
+};
 const all = new Uint8Array();
 const report = async () => await Promise.resolve();
 const onWrite = () => undefined;
@@ -33,6 +41,7 @@ export async function openMemoryDatabase() {
   };
   return {
     ...database,
+    time: node.time,
     items: async () => await collect(readDatabase(database, all, new Set())),
     save: async (format: Format, prefix: Uint8Array = all) => {
       const notes = new Set<string>();
@@ -53,6 +62,7 @@ export async function openMemoryDatabase() {
         ...shared,
         ...rewrites,
         ...defaults,
+        clock: hurriedClock,
         onWrite,
         ...options,
       });

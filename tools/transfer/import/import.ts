@@ -7,6 +7,7 @@ import { encodeKey, inlineChunkKeys, type Mutation } from '../../../api/model/in
 import type { Chunk } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import type { ExpiryRule } from '../expiry-rules.ts';
 import { isAtOrUnder, listIndexes } from '../indexes.ts';
 import { recordImportTime } from '../import-times.ts';
 import { describe } from '../item.ts';
@@ -22,7 +23,7 @@ import { StampedKeys, type StampChoice } from './stamped-keys.ts';
 import type { Step, Write } from './unique-order.ts';
 import { findUnique, UniqueValues, type UniqueIndex } from './unique-values.ts';
 import { isRefusedByIndex, mutationsOf, noteUnusedRules, refused, toEnqueue } from './writes.ts';
-import type { ExpiryRule, Keyed } from './writes.ts';
+import type { Keyed } from './writes.ts';
 
 /** How an import changes what it copies. */
 export type Rewrites = StampChoice & { readonly expiries: readonly ExpiryRule[] };

@@ -3,22 +3,11 @@ import type { Mutation } from '../../../api/model/index.ts';
 import { KvorumCallError, type EnqueueRequest } from '../../../client/core/index.ts';
 import type { Unit } from '../blobs.ts';
 import { TransferError } from '../errors.ts';
+import { findRule, type ExpiryRule } from '../expiry-rules.ts';
 import { describe, type Entry, type Message, type Notes, type Pages } from '../item.ts';
 import { isAtOrUnder } from '../indexes.ts';
 
 export type Keyed = Exclude<Unit, Message>;
-
-/** The entries at or under `prefix` that have no expiry of their own expire this long after they are written. */
-export type ExpiryRule = { readonly prefix: Uint8Array; readonly ms: number };
-
-/** The longest prefix decides. */
-export function findRule(rules: readonly ExpiryRule[], key: Uint8Array): ExpiryRule | undefined {
-  let found: ExpiryRule | undefined;
-  for (const rule of rules)
-    if (rule.prefix.length >= (found?.prefix.length ?? 0) && isAtOrUnder(rule.prefix, key))
-      found = rule;
-  return found;
-}
 
 /** A rule that no key is under probably has a typing error. */
 export async function* noteUnusedRules(
@@ -42,9 +31,9 @@ export function mutationsOf(
   unit: Keyed,
   { upload, rules, nowMs }: { upload: number; rules: readonly ExpiryRule[]; nowMs: number },
 ): Mutation[] {
-  const rule = findRule(rules, unit.key);
+  const lifetimeMs = findRule(rules, unit.key)?.ms;
   const expiring = (mutation: Mutation, { expireAtMs }: Pick<Entry, 'expireAtMs'>): Mutation => {
-    const ms = expireAtMs ?? (rule && nowMs + rule.ms);
+    const ms = expireAtMs ?? (lifetimeMs && nowMs + lifetimeMs);
     return ms === undefined ? mutation : Object.assign(mutation, { expiry: { kind: 'at', ms } });
   };
   const setOf = (entry: Entry): Mutation =>

@@ -126,7 +126,7 @@ export class Changes {
         const failed = await ledger.commit(write, { replaced, enqueuedDigest }, stamps);
         isDone = failed.length === 0;
         for (const at of failed) {
-          if (held[at]?.expireAtMs === undefined) throw writtenMeanwhile(checks[at] ?? {});
+          if (!ledger.mayHaveExpired(held[at])) throw writtenMeanwhile(checks[at] ?? {});
           // The entry may have expired. If another client has written the key, the next check fails too.
           held[at] = undefined;
         }

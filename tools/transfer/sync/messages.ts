@@ -42,6 +42,8 @@ export type MessageWriter = {
 export class HeldMessages {
   /** The sum of the hashes of the database's messages, as the pass changes them. */
   digest = 0n;
+  /** Of the database before the pass, and of the source so far. A delayed message is not yet due. */
+  readonly counts = { all: 0, delayed: 0, delayedInSource: 0 };
   readonly #database: Database;
   readonly #nowMs: number;
   readonly #unmatched = new Set<Held>();
@@ -79,6 +81,8 @@ export class HeldMessages {
           if (orderingKey !== undefined) ordered.add(equal);
           messages.#unmatched.add(held);
           if (!held.isTick) messages.digest += hash;
+          messages.counts.all += 1;
+          if (dueMs > nowMs) messages.counts.delayed += 1;
         }
         if (messages.#unmatched.size > messagesMax)
           throw new TransferError(
@@ -95,6 +99,7 @@ export class HeldMessages {
   /** Takes the source's messages in their order. Returns false for one that `write` will enqueue. */
   async match(message: Message): Promise<boolean> {
     const hash = hashOf(message);
+    if (message.dueMs > this.#nowMs) this.counts.delayedInSource += 1;
     const held = this.#take(message, hash);
     if (held !== undefined) return this.#unmatched.delete(held);
     this.#missingCounts.set(hash, (this.#missingCounts.get(hash) ?? 0) + 1);

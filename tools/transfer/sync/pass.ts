@@ -1,31 +1,30 @@
 /** One pass of an import that can be repeated: it compares the whole source with the database, and writes the differences. */
 import { compareBytes } from '../../../base/byte-arrays.ts';
+import { KvorumCallError } from '../../../client/core/index.ts';
 import { joinBlobs, requireWholeBlobs, type Chunk, type Unit } from '../blobs.ts';
 import { listEntries, type Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
+import { findRule } from '../expiry-rules.ts';
 import { OldMarkers } from '../import/old-markers.ts';
 import { SourceDefinitions } from '../import/source-definitions.ts';
 import { SourceStamps } from '../import/source-stamps.ts';
 import { validate } from '../import/validate.ts';
-import { findRule, mutationsOf, type Keyed } from '../import/writes.ts';
+import { mutationsOf, type Keyed } from '../import/writes.ts';
 import type { Entry, Message, Pages, Source } from '../item.ts';
+import { sourceOf, type Account } from './account.ts';
 import { BlobCopy } from './blob-copy.ts';
 import { Changes } from './changes.ts';
-import { SyncLedger, type Account } from './ledger.ts';
+import { HeldDifferences, requireMostKept } from './deletions.ts';
+import { SyncLedger } from './ledger.ts';
 import { HeldMessages } from './messages.ts';
 import type { SyncOptions } from './options.ts';
 import { pair } from './pair.ts';
+import { Renewals } from './renewals.ts';
 import { Selection } from './selection.ts';
-import {
-  Examples,
-  findProblem,
-  findWrittenMeanwhile,
-  flagsOf,
-  survey,
-  writtenDuringPass,
-  type Survey,
-} from './survey.ts';
+import { Examples, findProblem, flagsOf, survey, type Survey } from './survey.ts';
 import { requireUnique } from './unique-source.ts';
+
+const writtenDuringPass = 'others wrote keys during the last pass';
 
 /** How the database differed from the source. A blob counts as one entry. */
 export type Differences = {
@@ -48,7 +47,7 @@ export async function syncItems(
   options: SyncOptions,
 ): Promise<Differences> {
   const pass = new Pass(source, database, await Selection.open(database, options), options);
-  return await pass.run().finally(async () => await pass.close());
+  return await pass.run();
 }
 
 class Pass {
@@ -74,37 +73,47 @@ class Pass {
   #blob: BlobCopy | undefined;
   /** The expiries that the database has may come from other rules, or from other clients. */
   #redoesExpiries = false;
+  #renewals = new Renewals(undefined);
 
   constructor(source: Source, database: Database, selection: Selection, options: SyncOptions) {
     this.#selection = selection;
     this.#source = source;
     this.#database = database;
     this.#options = options;
-    this.#ledger = new SyncLedger(database.kv, options.prefix);
+    this.#ledger = new SyncLedger(database.kv, options.prefix, options.clock);
   }
 
   async run(): Promise<Differences> {
-    const [source, database, ledger] = [this.#source, this.#database, this.#ledger];
-    const { prefix, mode, notes, onWrite } = this.#options;
-    const stamps = new SourceStamps(notes);
-    if (mode !== 'verify') await ledger.load();
-    if (prefix.length === 0) await this.#loadMessages();
-    const surveyed = await survey(listEntries(database, prefix), ledger.account);
-    if (mode !== 'verify') {
-      const account = await this.#admit(surveyed);
-      if (mode === 'write') {
-        await ledger.begin(account);
-        this.#changes = new Changes({
-          database,
-          ledger,
-          stamps,
-          surveyedIndex: surveyed.index,
-          onWrite,
-        });
-      }
+    const ledger = this.#ledger;
+    const { mode, notes, onWait, onWrite } = this.#options;
+    const definitions = new SourceDefinitions(this.#database, { ifExists: 'overwrite', notes });
+    try {
+      await ledger.open({ writes: mode === 'write', onWait });
+      await this.#copy(definitions);
+      await definitions.create({ isDryRun: mode === 'dryRun', onWrite });
+    } catch (error) {
+      // A cluster that does not respond would only delay the error.
+      if (error instanceof KvorumCallError && (error.retryable || error.outcome === 'unknown'))
+        ledger.abandon();
+      await ledger.close().catch(() => undefined);
+      throw error;
+    } finally {
+      await this.#messages?.close();
     }
-    const ifExists = mode === 'verify' ? 'skip' : 'overwrite';
-    const definitions = new SourceDefinitions(database, { ifExists, notes });
+    await ledger.close();
+    return this.#found;
+  }
+
+  async #copy(definitions: SourceDefinitions): Promise<void> {
+    const [source, database, ledger] = [this.#source, this.#database, this.#ledger];
+    const { prefix, mode, expiries, notes, onWrite } = this.#options;
+    const stamps = new SourceStamps(notes);
+    const digest = prefix.length === 0 ? await this.#loadMessages() : undefined;
+    const surveyed = await this.#survey((index) => index <= (ledger.account?.index ?? 0));
+    ledger.begin(await this.#admit(surveyed, digest));
+    const surveyedIndex = surveyed.index;
+    if (mode === 'write')
+      this.#changes = new Changes({ database, ledger, stamps, surveyedIndex, onWrite });
     const oldMarkers = new OldMarkers(database);
     if (mode === 'write') await oldMarkers.load();
     const read = oldMarkers.watch(this.#selection.read(source, surveyed.cuts, definitions));
@@ -112,83 +121,130 @@ class Pass {
       ? requireUnique(read, database, definitions, this.#options)
       : read;
     // Otherwise `pair` would take the chunks of the database's blob for extra entries, before the refusal.
-    const pages = stamps.watch(requireWholeBlobs(selected));
-    const held = listEntries(database, prefix);
+    const pages = this.#renewals.watch(stamps.watch(requireWholeBlobs(selected)), expiries);
     try {
-      await this.#compare(joinBlobs(pair(pages, held, (extra) => this.#onExtra(extra))));
+      for await (const page of this.#findDifferences(pages, surveyed))
+        for (const unit of page)
+          await (unit.kind === 'chunk' ? this.#onChunk(unit) : this.#write(unit));
       await this.#changes?.finish();
       await this.#writeMessages();
     } catch (error) {
       await this.#changes?.stop();
-      if (error instanceof TransferError && error.code === 'TARGET_CHANGED')
-        await ledger.finish({ doubt: writtenDuringPass });
+      if (this.#changes && error instanceof TransferError && error.code === 'TARGET_CHANGED')
+        await ledger.amend({ doubt: writtenDuringPass });
       throw error;
     }
-    if (mode === 'write') await this.#finish(surveyed.index);
+    if (mode === 'write') await this.#finish(surveyedIndex, this.#messages?.digest ?? digest);
     await oldMarkers.remove();
-    if (mode !== 'verify') await definitions.create({ isDryRun: mode === 'dryRun', onWrite });
-    return this.#found;
   }
 
-  async close(): Promise<void> {
-    await this.#messages?.close();
-  }
-
-  async #loadMessages(): Promise<void> {
+  /** Returns their digest. Even if the pass leaves the queues alone, a new message shows that the database is in use. */
+  async #loadMessages(): Promise<bigint> {
     const { notes, clock } = this.#options;
-    if (this.#source.hasNoQueues !== true)
-      this.#messages = await HeldMessages.load(this.#database, clock.wall());
-    else if ((await this.#database.queues.stats()).some(({ messages }) => messages > 0))
+    const messages = await HeldMessages.load(this.#database, clock.wall());
+    if (this.#source.hasNoQueues !== true) this.#messages = messages;
+    else if (messages.counts.all > 0)
       notes.add(
         'the source has no queues, so queued messages stay; kvorum queue purge removes them',
       );
+    return messages.digest;
   }
 
-  /** Returns the account with which the pass begins. Throws if the pass could destroy what others have written (M-5). */
-  async #admit(surveyed: Survey): Promise<Account> {
-    const { count, sum, index } = surveyed;
-    const source = ((await this.#source.identify?.()) ?? this.#source.name).slice(-200);
-    const messages = this.#messages?.digest.toString();
-    const account = { source, flags: flagsOf(this.#options), count, sum, index, messages };
-    const problem = findProblem(surveyed, account, this.#ledger.account);
-    if (problem === undefined) return account;
-    this.#redoesExpiries = true;
-    if (this.#options.discardsChanges)
-      return { ...account, doubt: 'the last pass with --discard-changes did not finish' };
-    throw new TransferError(
-      'TARGET_CHANGED',
-      `nothing was imported, because ${problem}`,
-      'if the database is not in use, as after a rehearsal, add --discard-changes',
+  async #survey(isKnown: (index: number) => boolean): Promise<Survey> {
+    const { prefix, clock } = this.#options;
+    const last = this.#ledger.account;
+    return await survey(listEntries(this.#database, prefix), { last, isKnown, clock });
+  }
+
+  /** Returns the account with which the pass begins. Throws if the pass could destroy what others have written. */
+  async #admit(surveyed: Survey, digest: bigint | undefined): Promise<Account> {
+    const { settings = {}, discardsChanges } = this.#options;
+    const last = this.#ledger.account;
+    const source = sourceOf((await this.#source.identify?.()) ?? this.#source.name);
+    const now = { source, flags: flagsOf(this.#options), messages: digest?.toString() };
+    const changesQueues = this.#messages !== undefined;
+    const problem = findProblem(surveyed, { ...now, changesQueues }, last);
+    if (problem !== undefined && !discardsChanges)
+      throw new TransferError(
+        'TARGET_CHANGED',
+        `nothing was imported, because ${problem}`,
+        'if the database is not in use, as after a rehearsal, add --discard-changes',
+      );
+    this.#redoesExpiries = problem !== undefined || last?.flags !== now.flags;
+    this.#renewals = new Renewals(last?.seen);
+    return {
+      ...surveyed.tally,
+      ...now,
+      flags: this.#redoesExpiries ? '' : now.flags,
+      settings,
+      index: surveyed.index,
+      seen: last?.seen,
+      doubt: problem && 'the last pass with --discard-changes did not finish',
+    };
+  }
+
+  /** Looks at the database again, because the pass's commits have raised the index above what others wrote meanwhile. */
+  async #finish(surveyedIndex: number, digest: bigint | undefined): Promise<void> {
+    const ledger = this.#ledger;
+    const { commits } = ledger;
+    const after =
+      commits.size > 0
+        ? await this.#survey((index) => index <= surveyedIndex || commits.has(index))
+        : undefined;
+    await ledger.amend({
+      ...after?.tally,
+      flags: flagsOf(this.#options),
+      messages: digest?.toString(),
+      seen: this.#renewals.seen,
+      doubt: after?.changes && writtenDuringPass,
+    });
+    if (after?.changes !== undefined)
+      throw new TransferError('TARGET_CHANGED', `during the pass, ${after.changes}`);
+  }
+
+  /** A pass that could delete too much reads its whole source before it writes. */
+  #findDifferences(pages: Pages, surveyed: Survey): Pages<Keyed> {
+    const { prefix, deletes, allowsMassDelete = false, discardsChanges } = this.#options;
+    const compare = (onExtra: (entries: readonly Entry[]) => Promise<void>): Pages<Keyed> =>
+      this.#compare(joinBlobs(pair(pages, listEntries(this.#database, prefix), onExtra)));
+    const onExtra = async (entries: readonly Entry[]): Promise<void> =>
+      await this.#onExtra(entries);
+    const messages = this.#messages;
+    const queued = messages?.counts.all ?? 0;
+    if (!deletes || allowsMassDelete || discardsChanges || surveyed.count + queued === 0)
+      return compare(onExtra);
+    const held = new HeldDifferences();
+    const check = (): void => {
+      const { isSourceEmpty } = this.#selection;
+      const { all = 0, delayed = 0, delayedInSource = 0 } = messages?.counts ?? {};
+      // The old application handles its due messages, so their absence shows no fault.
+      const lost = isSourceEmpty ? all : Math.max(0, delayed - delayedInSource);
+      if (held.extraCount + lost > 0) this.#requireWholeSource();
+      const entries = { lost: held.extraCount, of: surveyed.count };
+      requireMostKept(entries, { lost, of: isSourceEmpty ? all : delayed }, isSourceEmpty);
+    };
+    return held.release(
+      compare(async (entries) => await held.addExtra(entries)),
+      check,
+      onExtra,
     );
   }
 
-  /** The tally misses an entry with an expiry that another client has written before the pass's last commit. */
-  async #finish(surveyedIndex: number): Promise<void> {
-    const ledger = this.#ledger;
-    const entries =
-      ledger.commits.size > 0 ? listEntries(this.#database, this.#options.prefix) : [];
-    const others = await findWrittenMeanwhile(entries, surveyedIndex, ledger.commits);
-    const doubt = others.count > 0 ? writtenDuringPass : undefined;
-    await ledger.finish({ messages: this.#messages?.digest.toString(), doubt });
-    if (doubt !== undefined)
-      throw new TransferError('TARGET_CHANGED', `during the pass, others wrote ${String(others)}`);
-  }
-
-  async #compare(pages: Pages<Unit>): Promise<void> {
+  /** Yields the entries that differ, and the chunks of all blobs. */
+  async *#compare(pages: Pages<Unit>): Pages<Keyed> {
     const { clock, onProgress } = this.#options;
     for await (const page of pages) {
       const nowMs = clock.wall();
+      const different: Keyed[] = [];
       for (const unit of page) {
-        // Most entries are equal, and cost no `await`.
-        if (unit.kind === 'entry' && this.#isEqual(unit)) {
+        if (unit.kind === 'entry' || (unit.kind === 'chunk' && unit.isLast))
           this.#found.entries += 1;
-          continue;
-        }
+        if (unit.kind === 'entry' && this.#isEqual(unit)) continue;
         validate(unit, nowMs);
         if (unit.kind === 'message') await this.#onMessage(unit);
-        else if (unit.kind === 'chunk') await this.#onChunk(unit);
-        else await this.#write(unit);
+        else different.push(unit);
       }
+      yield different;
       onProgress('comparing', this.#found);
     }
   }
@@ -196,26 +252,23 @@ class Pass {
   #isEqual(entry: Entry & { readonly parts?: readonly Entry[] }): boolean {
     const { held, value, parts } = entry;
     if (held === undefined || held.value.encoding !== value.encoding) return false;
-    // A text format has no version of V8's serialization, so a value that went through a text file may have another.
-    const ignoresVersion = this.#options.mode === 'verify' && value.encoding === 'v8';
-    const isSame =
-      compareBytes(held.value.bytes, value.bytes) === 0 ||
-      (ignoresVersion && differsInVersion(held.value.bytes, value.bytes));
-    if (!isSame || !this.#hasRightExpiry(entry)) return false;
+    if (compareBytes(held.value.bytes, value.bytes) !== 0 || !this.#hasRightExpiry(entry))
+      return false;
     return parts === undefined || parts.every((part) => this.#isEqual(part));
   }
 
-  /** An expiry that a rule has given stays as it is (M-6). */
-  #hasRightExpiry({ key, expireAtMs, held }: Keyed): boolean {
-    if (expireAtMs === undefined && findRule(this.#options.expiries, key))
-      return held?.expireAtMs !== undefined && !this.#redoesExpiries;
-    const isUnknown = this.#source.hasNoExpiries === true && !this.#redoesExpiries;
-    return isUnknown || held?.expireAtMs === expireAtMs;
+  /** A lifetime that a rule has given begins again only if the source has written the entry again. */
+  #hasRightExpiry(unit: Keyed): boolean {
+    const { key, expireAtMs, held } = unit;
+    if (expireAtMs !== undefined || findRule(this.#options.expiries, key)?.ms === undefined)
+      return held?.expireAtMs === expireAtMs;
+    return (
+      held?.expireAtMs !== undefined && !this.#redoesExpiries && !this.#renewals.isRenewed(unit)
+    );
   }
 
   async #write(unit: Keyed, upload = 0): Promise<void> {
     const { expiries: rules, clock } = this.#options;
-    this.#found.entries += 1;
     this.#found[unit.held ? 'changed' : 'missing'].add(unit);
     await this.#changes?.put(unit, mutationsOf(unit, { upload, rules, nowMs: clock.wall() }));
   }
@@ -227,10 +280,7 @@ class Pass {
     await blob.add(chunk);
     if (!chunk.isLast) return;
     this.#blob = undefined;
-    if (!blob.isDifferent) {
-      this.#found.entries += 1;
-      return;
-    }
+    if (!blob.isDifferent) return;
     await this.#write(chunk, blob.upload);
     // An idle upload is removed.
     await this.#changes?.flush();
@@ -272,25 +322,10 @@ class Pass {
 
   /** Comes before each deletion. A source that can be partial is sorted first, so that is known by then. */
   #requireWholeSource(): void {
-    const { notes, discardsChanges } = this.#options;
-    if (notes.isPartial === true)
+    if (this.#options.notes.isPartial === true)
       throw new TransferError(
         'SOURCE_CHANGED',
         'nothing was deleted, because the source is only a part of its database',
       );
-    if (!this.#selection.isSourceEmpty || discardsChanges) return;
-    throw new TransferError(
-      'SOURCE_CHANGED',
-      'nothing was deleted, because the source is empty',
-      'to empty the database too, add --discard-changes',
-    );
   }
-}
-
-/** Node.js writes version 15, and Deno 16. */
-function differsInVersion(a: Uint8Array, b: Uint8Array): boolean {
-  const isKnown = [a, b].every(
-    ([tag, version]) => tag === 0xff && (version === 15 || version === 16),
-  );
-  return isKnown && compareBytes(a.subarray(2), b.subarray(2)) === 0;
 }

@@ -33,8 +33,8 @@ export class Selection {
 
   /** `cuts` has keys of the database. */
   async *read(source: Source, cuts: readonly Cut[], definitions: SourceDefinitions): Pages {
-    const { mappedPrefixes, expiries, mode, notes, clock, onProgress } = this.#options;
-    const keepsVersionstamps = this.#options.keepsVersionstamps || mode === 'verify';
+    const { mappedPrefixes, keepsVersionstamps, expiries, notes, clock, onProgress } =
+      this.#options;
     const keys = new StampedKeys({ mappedPrefixes, keepsVersionstamps });
     const given = source.readSorted?.(
       cuts.map(({ lastKey, count }) => ({ lastKey: keys.unmap(lastKey), count })),
@@ -44,7 +44,8 @@ export class Selection {
     const isSorted = given !== undefined && mappedPrefixes.length === 0;
     const items = noteUnusedRules(definitions.take(given ?? source.read()), expiries, notes);
     // A refusal must come before the first write. Sorting reads all of the source first.
-    if (isSorted && source.isRepeatable && !keepsVersionstamps)
+    const mayRefuse = !keepsVersionstamps || expiries.some(({ field }) => field !== undefined);
+    if (isSorted && source.isRepeatable && mayRefuse)
       for await (const _ of keys.map(definitions.take(source.read()), notes));
     const mapped =
       isSorted && !source.isRepeatable

@@ -1,22 +1,35 @@
 /** Looks at the database before a pass reads the source, so that a refusal changes nothing and costs the source no read. */
 import { createHash } from 'node:crypto';
 import { hexOf } from '../../../base/byte-arrays.ts';
+import type { Clock } from '../../../base/clock.ts';
+import { isBlobPart } from '../blobs.ts';
 import type { Rewrites } from '../import/import.ts';
 import { describe, type Cut, type Entry, type Pages } from '../item.ts';
-import { indexOf, type Account, type Tally } from './ledger.ts';
+import type { Account } from './account.ts';
+import { indexOf } from './ledger.ts';
+import { compareTallies, Counter, emptyTally, type Tally } from './tally.ts';
 
 /** A part leaves room in one page for new entries. A cut takes about 200 bytes of memory. */
 const part = { entriesMax: 950, bytesMax: 2 * 1024 * 1024 };
 const namedMax = 5;
 
-export const writtenDuringPass = 'others wrote keys during the last pass';
+type SurveyOptions = {
+  readonly last: Tally | undefined;
+  readonly isKnown: (index: number) => boolean;
+  readonly clock: Clock;
+};
 
-export type Survey = Tally & {
+export type Survey = {
+  readonly tally: Tally;
+  /** A blob counts as one entry. */
+  readonly count: number;
+  /** Of the newest entry, or 0 without entries. */
   readonly index: number;
-  readonly isEmpty: boolean;
   readonly cuts: readonly Cut[];
-  /** The entries that are newer than the last pass. */
+  /** The entries that no pass has seen or written. */
   readonly newer: Examples;
+  /** What others have done to the entries of the last tally, if anything. */
+  readonly changes: string | undefined;
 };
 
 /** Counts things, and names the first few. */
@@ -34,21 +47,25 @@ export class Examples {
   }
 }
 
-export async function survey(entries: Pages<Entry>, account: Account | undefined): Promise<Survey> {
+/** `isKnown` tells whether a pass has seen or written an entry of that log index. */
+export async function survey(
+  entries: Pages<Entry>,
+  { last, isKnown, clock }: SurveyOptions,
+): Promise<Survey> {
   const cuts: Cut[] = [];
   const newer = new Examples();
-  const known = account?.index ?? 0;
-  let [count, sum, index] = [0, 0n, 0];
+  const counter = new Counter(emptyTally(clock.wall()));
+  const inLastGroups = new Counter(emptyTally(last?.expiring?.sinceMs ?? 0));
+  let [count, index] = [0, 0];
   let [partCount, partBytes] = [0, 0];
   for await (const page of entries) {
     for (const entry of page) {
       const own = indexOf(entry);
       index = Math.max(index, own);
-      if (own > known) newer.add(entry);
-      if (entry.expireAtMs === undefined) {
-        count += 1;
-        sum += BigInt(own);
-      }
+      if (!isKnown(own)) newer.add(entry);
+      if (!isBlobPart(entry.key)) count += 1;
+      counter.add(own, entry.expireAtMs);
+      inLastGroups.add(own, entry.expireAtMs);
       partCount += 1;
       partBytes += entry.key.length + entry.value.bytes.length;
       if (partCount < part.entriesMax && partBytes < part.bytesMax) continue;
@@ -57,26 +74,26 @@ export async function survey(entries: Pages<Entry>, account: Account | undefined
       [partCount, partBytes] = [0, 0];
     }
   }
-  return { count, sum, index, isEmpty: index === 0, cuts, newer };
-}
-
-/** Finds the entries that are newer than the survey, and that none of the pass's `commits` wrote. */
-export async function findWrittenMeanwhile(
-  entries: Pages<Entry> | readonly never[],
-  surveyedIndex: number,
-  commits: ReadonlySet<number>,
-): Promise<Examples> {
-  const others = new Examples();
-  for await (const page of entries)
-    for (const entry of page)
-      if (indexOf(entry) > surveyedIndex && !commits.has(indexOf(entry))) others.add(entry);
-  return others;
+  const { deleted, isDifferent } = compareTallies(
+    last ?? emptyTally(0),
+    inLastGroups.tally,
+    clock.wall(),
+  );
+  const changes =
+    newer.count > 0
+      ? `others wrote ${String(newer)}`
+      : deleted > 0
+        ? `others deleted keys: ${deleted}`
+        : isDifferent
+          ? 'others wrote keys'
+          : undefined;
+  return { tally: counter.tally, count, index, cuts, newer, changes };
 }
 
 /** Equal for rewrites with the same effect. */
 export function flagsOf({ expiries, mappedPrefixes }: Rewrites): string {
   const flags = [
-    ...expiries.map(({ prefix, ms }) => `${hexOf(prefix)}=${ms}`),
+    ...expiries.map(({ prefix, ms, field }) => `${hexOf(prefix)}=${ms ?? JSON.stringify(field)}`),
     ...mappedPrefixes.map((prefix) => `/${hexOf(prefix)}`),
   ];
   return createHash('sha256')
@@ -87,22 +104,22 @@ export function flagsOf({ expiries, mappedPrefixes }: Rewrites): string {
 /** Returns undefined if the database has only what passes from this source have written. */
 export function findProblem(
   found: Survey,
-  now: Account,
+  now: Pick<Account, 'source' | 'flags' | 'messages'> & { readonly changesQueues: boolean },
   last: Account | undefined,
 ): string | undefined {
+  const [hasEntries, hasMessages] = [found.index > 0, (now.messages ?? '0') !== '0'];
   if (last === undefined) {
-    if (!found.isEmpty) return `no --sync of this prefix wrote ${String(found.newer)}`;
-    return (now.messages ?? '0') === '0' ? undefined : 'the database has queued messages';
+    if (hasEntries) return `no --sync of this prefix wrote ${String(found.newer)}`;
+    return hasMessages && now.changesQueues ? 'the database has queued messages' : undefined;
   }
-  if (found.newer.count > 0) return `since the last pass, others wrote ${String(found.newer)}`;
-  if (last.doubt !== undefined) return last.doubt;
-  if (found.count < last.count)
-    return `since the last pass, others deleted keys: ${last.count - found.count}`;
-  if (found.count !== last.count || found.sum !== last.sum) return writtenDuringPass;
+  if (last.doubt !== undefined && found.newer.count === 0) return last.doubt;
+  if (found.changes !== undefined) return `since the last pass, ${found.changes}`;
   if (last.messages !== undefined && (now.messages ?? last.messages) !== last.messages)
     return 'since the last pass, others enqueued or handled messages';
-  if (found.isEmpty && (now.messages ?? '0') === '0') return undefined;
+  if (!hasEntries && !hasMessages) return undefined;
   if (last.source !== now.source) return `the last pass read another source: ${last.source}`;
-  if (last.flags !== now.flags) return 'the last pass had other --expire or --map-versionstamps';
+  // Release 0.6.0 remembered no settings, so a forgotten flag would remove the expiries.
+  if (last.settings === undefined && last.flags !== now.flags)
+    return 'the last pass had other --expire or --map-versionstamps';
   return undefined;
 }
