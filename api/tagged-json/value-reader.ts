@@ -36,7 +36,7 @@ export function valueFromJson(node: JsonNode, budget?: Budget): Value {
 export function messageFromJson(node: JsonNode, budget?: Budget): Uint8Array {
   const tagged = taggedOf(node);
   if (tagged?.tag === '$v8') return tagged.content.parse(parseHex);
-  return node.descend(() => serialize(new ValueReader(budget).read(node, '')));
+  return node.descend(() => serialize(new ValueReader(node, budget).read(node, '')));
 }
 
 function taggedOf(node: JsonNode): Tagged | undefined {
@@ -54,9 +54,12 @@ class ValueReader {
   /** The objects so far, by pointer. Each is added before its content is read, so that the content can refer to it. */
   readonly #objects = new Map<string, unknown>();
   readonly #budget: Budget | undefined;
+  readonly #mayRefer: boolean;
 
-  constructor(budget: Budget | undefined) {
+  constructor(root: JsonNode, budget: Budget | undefined) {
     this.#budget = budget;
+    // The pointers of a deep value with long names would exhaust the memory. A name may be written with escapes.
+    this.#mayRefer = /\$same|\\u00[267]/.test(root.source);
   }
 
   read(node: JsonNode, at: string): unknown {
@@ -87,7 +90,7 @@ class ValueReader {
   }
 
   #add<T>(at: string, object: T): T {
-    if (this.#budget === undefined || at.length <= pointerCharactersMax)
+    if (this.#mayRefer && (this.#budget === undefined || at.length <= pointerCharactersMax))
       this.#objects.set(at, object);
     return object;
   }

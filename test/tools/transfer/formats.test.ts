@@ -84,3 +84,8 @@ test('the advice on NaN fits the format of the line', async () => {
   await expect(readEntries(typed)).rejects.toThrow('{"type":"number","value":"NaN"}');
   await expect(readEntries('{"key":["a"],"value":NaN}')).rejects.toThrow('{"$number":"NaN"}');
 });
+
+test('a reference is found, however its name is escaped', async () => {
+  const value = String.raw`[{},{"\u0024s\u0061me":"/0"}]`;
+  expect(await readPairs(`{"key":["a"],"value":${value}}`)).toEqual([[['a'], [{}, {}]]]);
+});
