@@ -13,7 +13,7 @@ type Declaration = {
 };
 
 /** Each is named after its flag: `timeZone` is `--time-zone`. An export takes `separator` too. */
-export const textOptions = {
+const textOptions = {
   key: { argument: 'template', help: "key of each document or row, such as 'users/{id}'" },
   records: {
     argument: 'path',

@@ -61,6 +61,7 @@ test.each([
     { key, records: 'items' },
     /^line 2.*no array or object "items"/,
   ],
+  ['', { key, records: 'items' }, 'it is empty'],
   [json({ items: null }), { key, records: 'items' }, 'is not an array or object'],
   ['{"items":[{"id":1}],"more":[1 2]}', { key, records: 'items' }, 'expected a comma'],
   ['{"a":{},"a":{}}', { key: '{$id}', records: '.' }, 'is repeated'],
@@ -131,6 +132,24 @@ test.each(['{_id}', '{_id.$oid}'])(
     expect(pairs.map(([parts]) => parts)).toEqual([[oid], ['ada'], [7]]);
   },
 );
+
+test('a row has a column as its value, and another as its expiry', async () => {
+  const content = 'id,v,e\na,7,2030-01-31 19:00\nb,8,1896112800\nc,9,';
+  const options = { key, type: 'v=number', valueField: 'v', expiryField: 'e', timeZone: '+01:00' };
+  expect((await readPairs(content, options)).map(([, value]) => value)).toEqual([7, 8, 9]);
+  expect((await readEntries(content, options)).map(({ expireAtMs }) => expireAtMs)).toEqual([
+    1_896_112_800_000,
+    1_896_112_800_000,
+    undefined,
+  ]);
+});
+
+test.each([
+  [`id,v\n1,"[${'1,'.repeat(260_000)}1]"`, { key, type: 'v=json' }],
+  [`$key,$value:json\nk,"[${'1,'.repeat(260_000)}1]"`, {}],
+])('counts the tokens of a cell before it builds a tree, case %#', async (content, options) => {
+  await expect(readEntries(content, options)).rejects.toThrow('tokens of JSON');
+});
 
 test('a bulk file of Cloudflare KV keeps its values and expiries', async () => {
   const content = json([

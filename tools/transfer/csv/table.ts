@@ -5,7 +5,6 @@ import {
   JsonError,
   KeySyntaxError,
   outlineOf,
-  parseJson,
   parseKeyPath,
   valueFromJson,
 } from '../../../api/tagged-json/index.ts';
@@ -15,6 +14,7 @@ import { contentOf, type Layout } from '../documents/layout.ts';
 import { convert } from '../documents/types.ts';
 import { invalidSource } from '../errors.ts';
 import { shorten, type Entry } from '../item.ts';
+import { parseTree } from '../json/record.ts';
 import { toMs } from '../ndjson/reader.ts';
 import {
   expiryColumn,
@@ -194,7 +194,7 @@ export class Table {
         fields.push([column.name, this.#exportedField(cell, column)]);
         hasFields = true;
       } else if (column.type === 'json' && text !== '')
-        value = inColumn(text, column, () => valueFromJson(parseJson(asJson(text))));
+        value = inColumn(text, column, () => valueFromJson(parseTree(asJson(text))));
       else value = toValue(this.#exportedField(cell, column));
     }
     if (key === undefined)

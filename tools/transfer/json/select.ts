@@ -122,6 +122,8 @@ class Selector {
   #end(): void {
     this.#tokenizer.end();
     if (this.#open !== undefined || this.#levels.length > 0) throw this.#unreadable(true);
+    if (this.#last === undefined && this.#path !== undefined)
+      throw invalidSource('it is empty, so it lacks what --records names');
     if (this.#leftOut.size === 0) return;
     const { records, notes } = this.#selection;
     const others = shorten([...this.#leftOut].join(', '));
