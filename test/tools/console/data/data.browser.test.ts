@@ -161,7 +161,9 @@ test('imports a spreadsheet with the fields that its errors name, and exports it
   await dialog.getByText('Types, encoding and separators').click();
   await dialog.getByLabel('Encoding').fill('windows-1252');
   await button('Import').click();
-  await dialog.getByText(/in “Key”; its columns are id, name, pay; nothing was imported/).waitFor();
+  await dialog
+    .getByText(/in “Key”; its columns are id, name, pay; .*nothing was imported/)
+    .waitFor();
   await dialog.getByLabel('Key', { exact: true }).fill('staff/{id}');
   await dialog.getByLabel('Type').fill('pay=number');
   await button('Import').click();
