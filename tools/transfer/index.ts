@@ -35,7 +35,7 @@ export { Scratch } from './scratch.ts';
 export { openFile, openStream } from './source.ts';
 export { settingsBytesMax, sourceOf, type Settings } from './sync/account.ts';
 export { readLastPass } from './sync/ledger.ts';
-export { syncItems, type Differences } from './sync/pass.ts';
+export { syncItems } from './sync/pass.ts';
 export { encodeItems, isReplaceable, writeFile, writeStream } from './target.ts';
 export { openUrl } from './url-source.ts';
 export { verifyItems, type Verdict, type VerifyOptions } from './verify/verify.ts';

@@ -27,7 +27,7 @@ import { requireUnique } from './unique-source.ts';
 const writtenDuringPass = 'others wrote keys during the last pass';
 
 /** How the database differed from the source. A blob counts as one entry. */
-export type Differences = {
+type Differences = {
   /** Of the source. */
   entries: number;
   messages: number;
