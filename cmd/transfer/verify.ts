@@ -1,6 +1,12 @@
 /** `kvorum import --verify`. */
 import { countOf, formatShortTime, shellWord } from '../../base/format.ts';
-import { TransferError, verifyItems } from '../../tools/transfer/index.ts';
+import {
+  readLastPass,
+  Renewals,
+  sourceOf,
+  TransferError,
+  verifyItems,
+} from '../../tools/transfer/index.ts';
 import type { Database, Source, Verdict, VerifyOptions } from '../../tools/transfer/index.ts';
 import type { RawImport } from './options.ts';
 import { describeCounts, type TransferRun } from './run.ts';
@@ -10,10 +16,15 @@ export async function runVerify(
   source: Source,
   database: Database,
   { raw, run }: { readonly raw: RawImport; readonly run: TransferRun },
-  options: Omit<VerifyOptions, 'prefix' | 'notes'>,
+  options: Omit<VerifyOptions, 'prefix' | 'notes' | 'isRenewed'>,
 ): Promise<void> {
   const { prefix, notes } = run;
-  const verdict = await verifyItems(source, database, { ...options, prefix, notes });
+  const last = options.expiries.length > 0 ? await readLastPass(database, prefix) : undefined;
+  // The versionstamps of another source say nothing about the entries that the pass read.
+  const isSame = last && last.source === sourceOf((await source.identify?.()) ?? source.name);
+  const renewals = new Renewals(isSame ? last.seen : undefined);
+  const isRenewed = renewals.isRenewed.bind(renewals);
+  const verdict = await verifyItems(source, database, { ...options, prefix, notes, isRenewed });
   const { entries, messages, differences, notCompared } = verdict;
   const read = reportCost(source, run);
   const rules = verdict.rules.map((count, at) => ({ rule: raw.expire?.[at] ?? '', ...count }));

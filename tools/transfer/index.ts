@@ -36,6 +36,7 @@ export { openFile, openStream } from './source.ts';
 export { settingsBytesMax, sourceOf, type Settings } from './sync/account.ts';
 export { readLastPass } from './sync/ledger.ts';
 export { syncItems } from './sync/pass.ts';
+export { Renewals } from './sync/renewals.ts';
 export { encodeItems, isReplaceable, writeFile, writeStream } from './target.ts';
 export { openUrl } from './url-source.ts';
 export { verifyItems, type Verdict, type VerifyOptions } from './verify/verify.ts';

@@ -118,3 +118,13 @@ test('a verification prints each rule with its count, and refuses an expiry from
   for (const flags of [[], ['--expire', 'sessions/=1h'], ['--expire', 'users/=7d']])
     expect(await verify(...flags)).toMatch(/^exit 4: .*expiry .*\["users",1\]/);
 });
+
+test('a verification finds a login that the source has renewed since the last pass', async () => {
+  const { hosted, sync, verify } = await start();
+  for (const id of [1, 2]) hosted.set(['sessions', id], 'ada');
+  await sync('--expire', 'sessions/=1h');
+  hosted.set(['sessions', 1], 'ada');
+  expect(await verify()).toMatch(/^exit 4: .*the expiry is outdated.* the key \["sessions",1\]$/);
+  await sync();
+  expect(await verify()).toMatch(/equals.*\n--expire sessions\/=1h: 2 entries/);
+});
