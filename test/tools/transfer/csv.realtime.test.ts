@@ -320,3 +320,22 @@ test('a row with more JSON than a value can hold is refused before it is parsed'
     'line 2: the row has too much',
   );
 });
+
+test.each([
+  'id,name,city\n1,Ada,Rome\ncity,id,name\nOslo,2,Bob\n',
+  'Report\nid,city,name\n1,Rome,Ada\n2,Oslo,Bob\n',
+])('--columns follows a header that has them in another order', async (content) => {
+  expect(await readPairs(content, { key, columns: 'id,name,city' })).toEqual([
+    [['users', '1'], { id: '1', name: 'Ada', city: 'Rome' }],
+    [['users', '2'], { id: '2', name: 'Bob', city: 'Oslo' }],
+  ]);
+});
+
+test.each([
+  ['id,name\n1,Ada\ncity,id\nOslo,2\n', 'line 3 has the name of a column of the key'],
+  ['id,name\nada,"Heroes\nbob,12"\ncy,x\n', 'line 2 has a cell in quotes'],
+])('names a row that may be a header, or may hold another row', async (content, note) => {
+  const notes = new Set<string>();
+  await readPairs(content, { key, notes });
+  expect([...notes].join('\n')).toContain(note);
+});

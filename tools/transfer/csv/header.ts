@@ -27,6 +27,7 @@ export class HeaderFinder {
   #keyPositions: readonly number[] = [];
   #hasEntries = false;
   #isAfterGap = false;
+  #firstLikeHeader: number | undefined;
 
   /** Unless the file `hasHeader`, the columns that the user has named are the header. */
   constructor(layout: Layout, hasHeader: boolean) {
@@ -128,11 +129,16 @@ export class HeaderFinder {
     const isHeader =
       key === undefined
         ? names.includes(keyColumn) && (isInPlaceOfKey || isApart || isReordered)
-        : columns === undefined && (isInPlaceOfKey || isApart || isWider || shared.size > 1);
+        : (isReordered && shared.size > 1) ||
+          (columns === undefined && (isInPlaceOfKey || isApart || isWider || shared.size > 1));
     if (!isHeader) {
       // As the language id, or the state ID.
       if (this.#keyPositions.every((at) => names[at]?.toLowerCase() === header[at]?.toLowerCase()))
         notes.add(`line ${line} has the name of its column as its key, but was read as an entry`);
+      else if (key !== undefined)
+        notes.add(
+          `line ${(this.#firstLikeHeader ??= line)} has the name of a column of the key in another column, but was read as an entry`,
+        );
       return false;
     }
     if (key === undefined) this.#begin(names, line);
@@ -161,15 +167,14 @@ export function givenColumns({ columns }: Layout): Header | undefined {
 export function isFirstHeader(names: Header, layout: Layout): boolean {
   const given = givenColumns(layout);
   // A name with a comma is split in --columns too.
-  if (given !== undefined)
-    return isSameHeader(
-      names
-        .join(',')
-        .split(',')
-        .map((name) => name.trim()),
-      given,
-    );
+  if (given !== undefined) return sortedNames(names.join(',').split(',')) === sortedNames(given);
   return keyNamesOf(layout).every((name) => findColumn(names, name) >= 0);
+}
+
+/** Equal for the same columns in any order. A header in another order would otherwise become an entry. */
+function sortedNames(names: Header): string {
+  const named = names.map((name) => name.trim().toLowerCase()).filter((name) => name !== '');
+  return named.toSorted().join();
 }
 
 export function namesOf(cells: readonly string[]): Header {

@@ -3,7 +3,7 @@
  * rows, and keep its escapes.
  */
 import { invalidSource, type TransferError } from '../errors.ts';
-import { shorten } from '../item.ts';
+import { shorten, type Notes } from '../item.ts';
 import type { Row } from './rows.ts';
 
 export class QuotingCheck {
@@ -18,7 +18,11 @@ export class QuotingCheck {
   #firstEscape: { readonly line: number; readonly escape: string } | undefined;
   #hasPlainBackslash = false;
 
-  constructor(separator: string) {
+  readonly #notes: Notes;
+  #firstLikeRows: number | undefined;
+
+  constructor(separator: string, notes: Notes) {
+    this.#notes = notes;
     this.#separator = separator;
     this.#isCsv = separator === ',' || separator === ';';
   }
@@ -33,7 +37,7 @@ export class QuotingCheck {
     if (quoted.size > 0) this.#firstQuoted ??= line;
     // Only a program that quotes would put the header in quotes.
     if (this.#hasQuotedHeader) return;
-    if (quoted.size > 0 && this.#holdsRows(cells, width))
+    if (quoted.size > 0 && this.#holdsRows(row, width))
       throw inDoubt(line, 'has a cell in quotes that holds whole rows');
     for (let at = 0; at < cells.length; at += 1) {
       const cell = cells[at] ?? '';
@@ -69,14 +73,18 @@ export class QuotingCheck {
   }
 
   /** Whether each line of the row would be a whole row if quotes were text. */
-  #holdsRows(cells: readonly string[], width: number): boolean {
+  #holdsRows({ line, cells }: Row, width: number): boolean {
     if (!cells.some((cell) => /[\r\n]/.test(cell))) return false;
     const lines = cells.join(this.#separator).split(/[\r\n]+/);
     const rows = lines.map((text) => text.split(this.#separator));
     if (rows.some((each) => each.length !== width)) return false;
     // The two lines of an address may have as many commas by chance, but seldom begin alike.
     const starts = new Set(rows.map(([first = '']) => first.replaceAll(/\d+/g, '0')));
-    return !this.#isCsv || rows.length > 2 || starts.size === 1;
+    if (!this.#isCsv || rows.length > 2 || starts.size === 1) return true;
+    this.#notes.add(
+      `line ${(this.#firstLikeRows ??= line)} has a cell in quotes with a line end; if those are two rows, pass --quoting none`,
+    );
+    return false;
   }
 }
 

@@ -52,7 +52,7 @@ class TableReader {
       isExport ? syntax.separator : undefined,
     );
     if (!isExport && layout.quoting === undefined && syntax.quoting === 'double')
-      this.#quoting = new QuotingCheck(syntax.separator);
+      this.#quoting = new QuotingCheck(syntax.separator, layout.notes);
   }
 
   read(rows: readonly Row[]): readonly Entry[] {
