@@ -4,8 +4,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { Command, type Option } from 'commander';
 import { shellWord } from '../../base/format.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
-import { readLastPass, settingsBytesMax, sourceOf } from '../../tools/transfer/index.ts';
-import type { Database, Settings } from '../../tools/transfer/index.ts';
+import {
+  readLastPass,
+  readOuterPass,
+  settingsBytesMax,
+  sourceOf,
+} from '../../tools/transfer/index.ts';
+import type { Account, Database, Settings } from '../../tools/transfer/index.ts';
 import { UsageError } from '../common/errors.ts';
 import { expandHome } from '../input/path.ts';
 import { addSourceOptions } from './file-options.ts';
@@ -23,11 +28,7 @@ export async function recallSettings(
   { database, run }: { readonly database: Database; readonly run: TransferRun },
 ): Promise<Settings> {
   const forgotten = readForgotten(raw);
-  const last = await readLastPass(database, run.prefix).catch((error: unknown) => {
-    // A verification also works on an older cluster, and with a token that may not read import records.
-    if (raw.verify !== true || !(error instanceof KvorumCallError) || error.retryable) throw error;
-    run.notes.add(`the options of the last pass are unknown: ${error.message}`);
-  });
+  const last = await findLastPass(raw, database, run);
   const stored = last?.settings ?? {};
   // Another file may have another layout. The rewrites stay, because one server can have several URLs.
   const path = await realpath(expandHome(given)).catch(() => given);
@@ -45,6 +46,9 @@ export async function recallSettings(
   const settings = { ...kept, ...own };
   if (Object.keys(kept).length > 0)
     run.note(`remembered from the last pass: ${format(kept)}; --forget drops an option`);
+  const unused = isSameFile ? [] : fileOptions.filter((each) => !(each.attributeName() in own));
+  const left = format(pick(stored, unused));
+  if (left !== '') run.note(`not remembered for another file: ${left}`);
   if (raw.verify === true || isDeepStrictEqual(settings, stored)) return settings;
   if (Buffer.byteLength(JSON.stringify(settings)) > settingsBytesMax)
     throw new UsageError(
@@ -59,6 +63,22 @@ export async function recallSettings(
     `later passes and --verify ${run.isDryRun ? 'would ' : ''}remember ${format(settings) || 'no options'}${dropped && `, instead of ${dropped}`}`,
   );
   return settings;
+}
+
+/** Returns the account of the last pass that covered the prefix. */
+export async function findLastPass(
+  raw: RawImport,
+  database: Database,
+  { prefix, notes }: TransferRun,
+): Promise<Account | undefined> {
+  try {
+    return (await readLastPass(database, prefix)) ?? (await readOuterPass(database, prefix));
+  } catch (error) {
+    // A verification also works with a token that may not read import records.
+    if (raw.verify !== true || !(error instanceof KvorumCallError) || error.retryable) throw error;
+    notes.add(`the options of the last pass are unknown: ${error.message}`);
+    return undefined;
+  }
 }
 
 function readForgotten({ forget = [] }: RawImport): readonly Option[] {

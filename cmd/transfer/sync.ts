@@ -70,11 +70,14 @@ export async function runSync(
       onWrite: onBegun,
     }),
   );
-  const { entries, messages, missing, changed, extra, missingMessages, extraMessages } = found;
+  const { entries, messages, expired, missing, changed, extra, missingMessages, extraMessages } =
+    found;
   const read = reportCost(source, run);
   if (!deletes && extra.count + extraMessages > 0) {
     const counts = describeCounts({ entries: extra.count, messages: extraMessages });
-    notes.add(`the database has ${counts} that the source lacks, which --delete would remove`);
+    notes.add(
+      `the database has ${counts} that the source lacks${expired > 0 ? ' or has as expired' : ''}, which --delete would remove`,
+    );
   }
   const done = {
     added: missing.count,
@@ -88,7 +91,7 @@ export async function runSync(
       ? `; messages: ${done.enqueued} enqueued, ${done.cancelled} cancelled`
       : '';
   await run.report(
-    `${isDryRun ? 'would sync' : 'synced'} ${describeCounts(found)}: ${done.added} added, ${done.changed} changed, ${done.deleted} deleted${queues}`,
-    { entries, messages, ...done, ...read },
+    `${isDryRun ? 'would sync' : 'synced'} ${describeCounts(found)}: ${done.added} added, ${done.changed} changed, ${done.deleted} deleted${queues}${expired > 0 ? `; ${expired} already expired` : ''}`,
+    { entries, messages, expired, ...done, ...read },
   );
 }

@@ -1,7 +1,7 @@
 /** `kvorum import --verify`. */
 import { countOf, formatShortTime, shellWord } from '../../base/format.ts';
 import {
-  readLastPass,
+  indexOf,
   Renewals,
   sourceOf,
   TransferError,
@@ -9,6 +9,7 @@ import {
 } from '../../tools/transfer/index.ts';
 import type { Database, Source, Verdict, VerifyOptions } from '../../tools/transfer/index.ts';
 import type { RawImport } from './options.ts';
+import { findLastPass } from './remembered.ts';
 import { describeCounts, type TransferRun } from './run.ts';
 import { reportCost } from './source-options.ts';
 
@@ -19,11 +20,15 @@ export async function runVerify(
   options: Omit<VerifyOptions, 'prefix' | 'notes' | 'isRenewed'>,
 ): Promise<void> {
   const { prefix, notes } = run;
-  const last = options.expiries.length > 0 ? await readLastPass(database, prefix) : undefined;
+  const last = options.expiries.length > 0 ? await findLastPass(raw, database, run) : undefined;
   // The versionstamps of another source say nothing about the entries that the pass read.
   const isSame = last && last.source === sourceOf((await source.identify?.()) ?? source.name);
-  const renewals = new Renewals(isSame ? last.seen : undefined);
-  const isRenewed = renewals.isRenewed.bind(renewals);
+  const renewals = new Renewals(last?.seen);
+  // An entry that was copied again after the pass has a new lifetime.
+  const isRenewed: VerifyOptions['isRenewed'] =
+    isSame && last.seen
+      ? (wanted, held) => indexOf(held) <= last.index && renewals.isRenewed(wanted)
+      : undefined;
   const verdict = await verifyItems(source, database, { ...options, prefix, notes, isRenewed });
   const { entries, messages, differences, notCompared } = verdict;
   const read = reportCost(source, run);

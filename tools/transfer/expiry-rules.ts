@@ -59,7 +59,7 @@ export function withFieldExpiries(
       if (rule?.field === undefined || entry.expireAtMs !== undefined) return entry;
       const time = fieldOf(entry, rule.field.name);
       hasField.set(rule, time !== undefined || hasField.get(rule) === true);
-      return { ...entry, expireAtMs: expiryOf(entry, time, rule.field) };
+      return { ...entry, expireAtMs: expiryOf(entry, time, rule.field, notes) };
     };
     for await (const page of pages)
       yield page.map((item) => (item.kind === 'entry' ? expiring(item) : item));
@@ -91,7 +91,7 @@ function fieldOf(entry: Entry, name: string): unknown {
   );
 }
 
-function expiryOf(entry: Entry, time: unknown, field: TimeField): number | undefined {
+function expiryOf(entry: Entry, time: unknown, field: TimeField, notes: Notes): number | undefined {
   if (time === undefined || time === null || time === false) return undefined;
   const isScalar = typeof time === 'string' || typeof time === 'number' || typeof time === 'bigint';
   const number = isScalar ? Number(time) : Number.NaN;
@@ -99,8 +99,9 @@ function expiryOf(entry: Entry, time: unknown, field: TimeField): number | undef
   if (number <= 0 || number >= Number.MAX_SAFE_INTEGER) return undefined;
   try {
     const ms = parseTime(time, field);
-    // A SQLite file takes a negative expiry for none.
-    if (ms >= unixMsMin || Number.isNaN(number)) return Math.max(ms, 1);
+    if (ms >= unixMsMin) return ms;
+    // The zero dates of JavaScript and Go mean "never" too.
+    if (ms <= 0) return void notes.add(`entries with a zero date in "${field.name}" do not expire`);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
   }
@@ -110,7 +111,7 @@ function expiryOf(entry: Entry, time: unknown, field: TimeField): number | undef
       ? `for text without a zone, write {${name}:UTC} or {${name}:Europe/Berlin}`
       : `for an hour in which the clocks change, write {${name}:${timeZone.id},later}`;
   const advice = Number.isNaN(number)
-    ? `it must be a Date, a Unix time or text such as 2030-01-31T18:00:00Z; ${local}`
+    ? `it must be a Date, a Unix time or text such as 2030-01-31T18:00:00Z, and after 2001; ${local}`
     : `a number must be a Unix time after 2001; name its unit with {${name}:unix-seconds} or {${name}:unix-ms}`;
   const shown = isScalar ? shorten(String(time)) : 'a value';
   throw invalidSource(

@@ -113,7 +113,7 @@ test('a verification prints each rule with its count, and refuses an expiry from
   for (const name of ['sessions', 'users']) hosted.set([name, 1], 1);
   await run('import', hosted.url, '--expire', 'users/=1h');
   expect(await verify('--expire', 'users/=1h', '--expire', 'codes/=1h')).toMatch(
-    /equals.*\n--expire users\/=1h: 1 entry, expiring at .*\n--expire codes\/=1h: 0 entries\nnot compared: .*expiries.*\nnot compared: .*messages/,
+    /equals.*\n--expire users\/=1h: 1 entry, expiring at .*\n--expire codes\/=1h: 0 entries\nnot compared: .*renewed.*\nnot compared: .*expiries.*\nnot compared: .*messages/,
   );
   for (const flags of [[], ['--expire', 'sessions/=1h'], ['--expire', 'users/=7d']])
     expect(await verify(...flags)).toMatch(/^exit 4: .*expiry .*\["users",1\]/);

@@ -33,7 +33,7 @@ test('a pass remembers --expire until it is replaced or forgotten, but never --d
   expect(await sync()).not.toContain('remember');
 });
 
-test('the options of a file are remembered for that file and prefix, unless the pass is refused', async () => {
+test('the options of a file are remembered for that file, unless the pass is refused', async () => {
   const { run, path, kv } = await start();
   const names = Array.from({ length: 150 }, (_, id) => `column${id}`);
   const table = (count) => `id,${names.join()}\n1,${names.map(() => count).join()}\n`;
@@ -48,7 +48,7 @@ test('the options of a file are remembered for that file and prefix, unless the 
   expect(await run('import', path('a.csv'), '--verify')).toContain('equals');
   writeFileSync(path('b.csv'), table(2));
   expect(await sync('b.csv', '--discard-changes')).toMatch(/^exit 2: .*--key/);
-  expect(await sync('a.csv', '--prefix', 'items/')).toMatch(/^exit 2: .*--key/);
+  expect(await sync('a.csv', '--prefix', 'items/')).toMatch(/^exit 4: .*a shorter --prefix/);
   expect(await sync('a.csv', '--key', 'other/{id}', '--allow-mass-delete')).toContain('1 deleted');
 });
 
@@ -66,7 +66,7 @@ test.each([[[]], [['--sync']]])('an import with %j takes expiries from a field',
   const nevers = [undefined, null, '', 0, -1, Infinity];
   for (const [id, until] of [...times, ...nevers].entries()) hosted.set(['links', id], { until });
   hosted.set(['links', 'plain'], 'https://example.com');
-  hosted.set(['links', 'past'], { until: new Date(0) });
+  hosted.set(['links', 'past'], { until: new Date('2020-01-01') });
   hosted.set(['links', 'own', 1], { cookie: { end: '2099-01-31 19:00' } });
   hosted.set(['users', 1], { until: at });
   const rules = ['links/={until}', 'links/own/={cookie.end:Europe/Berlin}', 'users/={typo}'];
@@ -99,4 +99,66 @@ test.each([
     expect(result).toContain(advice);
   }
   expect(await stored()).toEqual([]);
+});
+
+test('a pass and --verify count the entries whose time has passed', async () => {
+  const { run, path } = await start();
+  writeFileSync(path('a.csv'), 'id,created\n1,2020-01-01\n2,2020-01-02\n');
+  const flags = ['--key', 'users/{id}', '--expiry-field', 'created'];
+  expect(await run('import', path('a.csv'), '--sync', ...flags)).toContain('2 already expired');
+  expect(await run('import', path('a.csv'), '--verify')).toContain(
+    'not compared: 2 entries of the source, whose time has passed',
+  );
+});
+
+test('a zero date means never, and is not taken for a time that has passed', async () => {
+  const { hosted, kv, sync, run, path } = await start();
+  const zeros = [new Date(0), '0001-01-01T00:00:00Z', '1970-01-01 00:00:00+00'];
+  for (const [id, until] of zeros.entries()) hosted.set(['links', id], { until });
+  expect(await sync('--expire', 'links/={until}')).toMatch(/zero date.*3 added/s);
+  expect(await expiryOf(kv, 'links', 1)).toBeNull();
+  hosted.set(['links', 3], { until: '1970-01-02T00:00:00Z' });
+  expect(await sync()).toMatch(/^exit 2: .*after 2001/s);
+  writeFileSync(path('a.csv'), 'id,until\n1,0001-01-01T00:00:00Z\n');
+  expect(
+    await run('import', path('a.csv'), '--key', 'users/{id}', '--expiry-field', 'until'),
+  ).toContain('is not a time after 2001');
+});
+
+test('a pass over a part of the keys obeys the pass over all of them', async () => {
+  const { hosted, kv, sync, verify } = await start();
+  hosted.set(['codes', 'new', 1], 1);
+  await sync('--expire', 'codes/=7d');
+  expect(await verify('--prefix', 'codes/')).toContain('equals');
+  await kv.delete(['codes', 'new', 1]);
+  for (const prefix of ['codes/', 'codes/new/'])
+    expect(await sync('--prefix', prefix)).toMatch(/^exit 4: .*a shorter --prefix, or none/s);
+  expect((await kv.get(['codes', 'new', 1])).value).toBeNull();
+});
+
+test('another file does not switch off the limit on deletions', async () => {
+  const { run, path } = await start();
+  writeFileSync(path('mon.csv'), 'id,n\n1,1\n2,2\n');
+  writeFileSync(path('tue.csv'), 'id,n\n');
+  const flags = ['--sync', '--delete', '--key', 'users/{id}'];
+  await run('import', path('mon.csv'), ...flags, '--type', 'n=number');
+  expect(await run('import', path('tue.csv'), ...flags, '--discard-changes')).toMatch(
+    /^exit 4: .*--allow-mass-delete$/,
+  );
+  expect(
+    await run('import', path('tue.csv'), ...flags, '--discard-changes', '--allow-mass-delete'),
+  ).toMatch(/not remembered for another file: --type n=number.*2 deleted/s);
+});
+
+test('--verify says when it cannot see renewals, and accepts an entry that was copied again', async () => {
+  const { hosted, sync, verify, run } = await start();
+  const flags = ['--expire', 'sessions/=7d'];
+  hosted.set(['sessions', 1], 'ada');
+  await run('import', hosted.url, ...flags);
+  expect(await verify(...flags)).toContain('not compared: whether the source has renewed');
+  await sync(...flags, '--discard-changes');
+  expect(await verify()).not.toContain('renewed');
+  hosted.set(['sessions', 1], 'ada');
+  await run('import', hosted.url, ...flags, '--if-exists', 'overwrite');
+  expect(await verify()).toContain('equals');
 });

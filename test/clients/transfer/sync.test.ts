@@ -173,7 +173,7 @@ test('another source, an empty source, and a database with other data are refuse
   hosted.databaseId = crypto.randomUUID();
   expect(await sync()).toContain(`the last pass read another source: the database ${databaseId}`);
   hosted.databaseId = databaseId;
-  expect(await sync('--prefix', 'users/')).toContain('no --sync of this prefix wrote the key');
+  expect(await sync('--prefix', 'users/')).toContain('a shorter --prefix, or none');
   hosted.entries.length = 0;
   expect(await sync('--delete')).toMatch(/^exit 4: .*the source is empty/);
   expect(await stored(true)).toEqual(before);

@@ -88,6 +88,7 @@ async function copyOf(items, expiries = []) {
       ...shared,
       expiries,
       mappedPrefixes: [],
+      isRenewed: () => false,
       ...more,
     });
   return { ...database, verify };
@@ -254,7 +255,7 @@ test('a source without expiries and queues excuses no expiry and no message', as
       'neither the source nor --expire gives an expiry to the key ["u",1]',
       'the source lacks queued messages: 1 in the default queue',
     ],
-    notCompared: [expect.stringContaining('expiries'), expect.stringContaining('messages')],
+    notCompared: [expect.stringContaining('expiries')],
   });
   expect((await copy.verify(sourceOf([user, message(1), message(2)], claims))).differences).toEqual(
     ['the database lacks queued messages: 1 in the default queue'],
@@ -296,6 +297,7 @@ test('the record of imports stays within its limit, and an entry from before it 
     prefix: all,
     mappedPrefixes: [],
     notes: new Set(),
+    isRenewed: () => false,
     onProgress: () => undefined,
   };
   expect(
@@ -325,8 +327,8 @@ test('what is left out is named', async () => {
   expect(await copy.verify(items)).toMatchObject({
     entries: 1,
     differences: [],
-    notCompared: [/index by_a/, /more than once/, /indexes and schedules/].map((pattern) =>
-      expect.stringMatching(pattern),
+    notCompared: [/index by_a/, /more than once/, /time has passed/, /indexes and schedules/].map(
+      (pattern) => expect.stringMatching(pattern),
     ),
   });
 });

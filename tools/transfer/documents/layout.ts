@@ -60,9 +60,9 @@ function expiryOf(name: string, time: unknown, timeZone: TimeZone | undefined): 
   if (time === undefined || time === null || (typeof time === 'string' && time.trim() === ''))
     return undefined;
   const shown = (): string => shorten(inspect(time, { breakLength: Infinity }));
-  const isSmall = time instanceof Date ? time.getTime() < expiryMsMin : Number(time) < 1e9;
   try {
-    if (!isSmall) return parseTime(time, { timeZone });
+    const ms = Number(time) < 1e9 ? 0 : parseTime(time, { timeZone });
+    if (ms >= expiryMsMin) return ms;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new RangeError(`the expiry ${shown()} in "${name}" ${error.message}`, { cause: error });

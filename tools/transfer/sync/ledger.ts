@@ -8,6 +8,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import {
+  decodeKey,
   logIndexOfVersionstamp,
   mutationTraits,
   orderOfVersionstamp,
@@ -54,6 +55,19 @@ export async function readLastPass(
   await marker.load();
   settle(marker);
   return marker.progress.account ?? (await readAccount(kv, marker.id));
+}
+
+/** Returns the account of the last pass over the longest prefix that contains `prefix`. */
+export async function readOuterPass(
+  database: Pick<Database, 'kv'>,
+  prefix: Uint8Array,
+): Promise<Account | undefined> {
+  for (let length = prefix.length - 1; length >= 0; length -= 1) {
+    const outer = prefix.subarray(0, length);
+    const account = decodeKey(outer).kind === 'key' && (await readLastPass(database, outer));
+    if (account) return account;
+  }
+  return undefined;
 }
 
 export class SyncLedger {

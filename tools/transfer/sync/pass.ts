@@ -15,7 +15,7 @@ import { sourceOf, type Account } from './account.ts';
 import { BlobCopy } from './blob-copy.ts';
 import { Changes } from './changes.ts';
 import { HeldDifferences, requireMostKept } from './deletions.ts';
-import { SyncLedger } from './ledger.ts';
+import { readOuterPass, SyncLedger } from './ledger.ts';
 import { HeldMessages } from './messages.ts';
 import type { SyncOptions } from './options.ts';
 import { pair } from './pair.ts';
@@ -31,6 +31,7 @@ type Differences = {
   /** Of the source. */
   entries: number;
   messages: number;
+  expired: number;
   readonly missing: Examples;
   readonly changed: Examples;
   readonly extra: Examples;
@@ -59,6 +60,7 @@ class Pass {
   readonly #found: Differences = {
     entries: 0,
     messages: 0,
+    expired: 0,
     missing: new Examples(),
     changed: new Examples(),
     extra: new Examples(),
@@ -73,6 +75,7 @@ class Pass {
   #blob: BlobCopy | undefined;
   /** The expiries that the database has may come from other rules, or from other clients. */
   #redoesExpiries = false;
+  #allowsMassDelete = false;
   #renewals = new Renewals(undefined);
 
   constructor(source: Source, database: Database, selection: Selection, options: SyncOptions) {
@@ -101,7 +104,7 @@ class Pass {
       await this.#messages?.close();
     }
     await ledger.close();
-    return this.#found;
+    return { ...this.#found, expired: this.#selection.expiredCount };
   }
 
   async #copy(definitions: SourceDefinitions): Promise<void> {
@@ -158,18 +161,25 @@ class Pass {
 
   /** Returns the account with which the pass begins. Throws if the pass could destroy what others have written. */
   async #admit(surveyed: Survey, digest: bigint | undefined): Promise<Account> {
-    const { settings = {}, discardsChanges } = this.#options;
+    const { prefix, settings = {}, discardsChanges, allowsMassDelete = false } = this.#options;
     const last = this.#ledger.account;
     const source = sourceOf((await this.#source.identify?.()) ?? this.#source.name);
     const now = { source, flags: flagsOf(this.#options), messages: digest?.toString() };
     const changesQueues = this.#messages !== undefined;
-    const problem = findProblem(surveyed, { ...now, changesQueues }, last);
+    const isNested = !last && (await readOuterPass(this.#database, prefix)) !== undefined;
+    const problem = isNested
+      ? 'the last pass over these keys had a shorter --prefix, or none'
+      : findProblem(surveyed, { ...now, changesQueues }, last);
     if (problem !== undefined && !discardsChanges)
       throw new TransferError(
         'TARGET_CHANGED',
         `nothing was imported, because ${problem}`,
         'if the database is not in use, as after a rehearsal, add --discard-changes',
       );
+    // A file with a new name needs --discard-changes too, and may be empty by mistake.
+    const asSameSource = { ...now, source: last?.source ?? source, changesQueues };
+    const isOnlyRenamed = problem !== undefined && !findProblem(surveyed, asSameSource, last);
+    this.#allowsMassDelete = allowsMassDelete || (discardsChanges && !isOnlyRenamed);
     this.#redoesExpiries = problem !== undefined || last?.flags !== now.flags;
     this.#renewals = new Renewals(last?.seen);
     return {
@@ -204,14 +214,14 @@ class Pass {
 
   /** A pass that could delete too much reads its whole source before it writes. */
   #findDifferences(pages: Pages, surveyed: Survey): Pages<Keyed> {
-    const { prefix, deletes, allowsMassDelete = false, discardsChanges } = this.#options;
+    const { prefix, deletes } = this.#options;
     const compare = (onExtra: (entries: readonly Entry[]) => Promise<void>): Pages<Keyed> =>
       this.#compare(joinBlobs(pair(pages, listEntries(this.#database, prefix), onExtra)));
     const onExtra = async (entries: readonly Entry[]): Promise<void> =>
       await this.#onExtra(entries);
     const messages = this.#messages;
     const queued = messages?.counts.all ?? 0;
-    if (!deletes || allowsMassDelete || discardsChanges || surveyed.count + queued === 0)
+    if (!deletes || this.#allowsMassDelete || surveyed.count + queued === 0)
       return compare(onExtra);
     const held = new HeldDifferences();
     const check = (): void => {

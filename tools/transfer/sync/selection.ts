@@ -1,5 +1,6 @@
 /** What a pass expects the database to hold: the source's items in key order, mapped, and without those that it leaves out. */
 import { encodeKey } from '../../../api/model/index.ts';
+import { isBlobPart } from '../blobs.ts';
 import type { Database } from '../database.ts';
 import { TransferError } from '../errors.ts';
 import { identifyMessages } from '../import/known-messages.ts';
@@ -16,6 +17,8 @@ type Index = { readonly name: string; readonly key: Uint8Array };
 export class Selection {
   /** Until an item is seen, even an item that is left out. */
   isSourceEmpty = true;
+  /** The entries that were left out because their time has passed. */
+  expiredCount = 0;
   readonly #options: SyncOptions;
   readonly #indexes: readonly Index[];
 
@@ -62,7 +65,11 @@ export class Selection {
   #isSelected(item: Item, nowMs: number): boolean {
     if (item.kind === 'message') return true;
     const index = this.#indexes.find(({ key }) => isAtOrUnder(key, item.key));
-    if (index === undefined) return (item.expireAtMs ?? Infinity) > nowMs;
+    if (index === undefined) {
+      if ((item.expireAtMs ?? Infinity) > nowMs) return true;
+      if (!isBlobPart(item.key)) this.expiredCount += 1;
+      return false;
+    }
     this.#options.notes.add(`the keys under ${index.name} were left out: an index maintains them`);
     return false;
   }

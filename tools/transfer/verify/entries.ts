@@ -1,4 +1,5 @@
 /** Walks through the source's and the database's entries together, in key order. */
+import { countOf } from '../../../base/format.ts';
 import { readHeader } from '../blobs.ts';
 import { invalidSource } from '../errors.ts';
 import { describe, type Cut, type Entry, type Pages } from '../item.ts';
@@ -24,7 +25,7 @@ export async function compareEntries(
 ): Promise<number> {
   await using wanted = new Cursor(inKeyOrder(source));
   await using held = new Cursor(database);
-  let [count, nowMs] = [0, 0];
+  let [count, expiredCount, nowMs] = [0, 0, 0];
   for (;;) {
     if (wanted.needsPage || held.needsPage) {
       await wanted.load();
@@ -34,15 +35,22 @@ export async function compareEntries(
       context.onProgress(count);
     }
     const [one, other] = [wanted.entry, held.entry];
-    if (one === undefined && other === undefined) return count;
+    if (one === undefined && other === undefined) break;
     const order = one && other ? Buffer.compare(one.key, other.key) : one ? -1 : 1;
     const [own, copy] = [
       order <= 0 ? wanted.take(nowMs) : undefined,
       order >= 0 ? held.take(nowMs) : undefined,
     ];
     if (own !== undefined) count += 1;
+    else if (order <= 0) expiredCount += 1;
     compare(own, copy, nowMs, context);
   }
+  // A wrong field for the expiry would otherwise lose every entry without a word.
+  if (expiredCount > 0)
+    context.findings.notCompared.add(
+      `${countOf(expiredCount, 'entry')} of the source, whose time has passed`,
+    );
+  return count;
 }
 
 function compare(

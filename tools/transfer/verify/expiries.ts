@@ -11,8 +11,8 @@ export const clockSlackMs = 10_000;
 export type ExpiryOptions = {
   /** A rule without `ms` takes its times from a field, and the source's entries have those times already. */
   readonly expiries: readonly { readonly prefix: Uint8Array; readonly ms?: number | undefined }[];
-  /** True if the source has written the entry again since the entry was copied. */
-  readonly isRenewed?: ((entry: Entry) => boolean) | undefined;
+  /** True if the source has written the entry again since the entry was copied. Undefined if nothing shows that. */
+  readonly isRenewed?: ((wanted: Entry, held: Entry) => boolean) | undefined;
 };
 
 /** The source's entries to which a rule gives an expiry, and the range of their expiries in the database. */
@@ -56,7 +56,11 @@ export class Expiries {
     }
     if (found === undefined || !this.#mayBeWrittenAt(held, found - lifetimeMs, nowMs))
       return 'expiry';
-    return this.#isRenewed?.(wanted) === true ? 'renewed' : undefined;
+    if (this.#isRenewed === undefined)
+      this.#findings.notCompared.add(
+        'whether the source has renewed entries since their import, which only a pass from this source records',
+      );
+    return this.#isRenewed?.(wanted, held) === true ? 'renewed' : undefined;
   }
 
   #mayBeWrittenAt({ versionstamp = new Uint8Array() }: Entry, ms: number, nowMs: number): boolean {

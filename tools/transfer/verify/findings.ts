@@ -34,6 +34,10 @@ export class Findings {
     if ((found.count += 1) <= namedMax) found.named.push(name());
   }
 
+  has(kind: Difference): boolean {
+    return this.#found.has(kind);
+  }
+
   /** Returns a sentence for each kind of difference that was found. */
   describe(): string[] {
     return Object.entries(headings).flatMap(([kind, heading]) => {

@@ -118,8 +118,11 @@ async function compare(
 
   if (source.hasNoExpiries === true)
     notCompared.add("the source's own expiries, because the source cannot list them");
-  if (source.hasNoQueues === true && messages.count === 0 && prefix.length === 0)
-    notCompared.add("the source's queued messages, because the source cannot list any");
+  if (source.hasNoQueues === true && messages.count === 0 && prefix.length === 0) {
+    if (findings.has('extraMessages'))
+      notes.add('this source cannot have queued messages; --prefix compares only entries');
+    else notCompared.add("the source's queued messages, because the source cannot list any");
+  }
   if (notes.isPartial === true) notCompared.add('the entries that this partial source leaves out');
   return {
     entries,
