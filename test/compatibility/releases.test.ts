@@ -1,4 +1,4 @@
-/** Checks docs/reference/compatibility.md. Each file in releases/ has the lines that its release added. */
+/** Checks docs/reference/compatibility.md. releases/0.6.0.txt has the names of that release, and each later file what its release added. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
@@ -10,15 +10,9 @@ const releases = readdirSync(folder)
   .map((file) => ({ file, lines: readFileSync(join(folder, file), 'utf8').match(/.+/g) ?? [] }));
 const today = new Set<string>();
 
-/** A flag that has become global still works with its command. */
-const asGlobal = (line: string): string =>
-  line.replace(/^command kvorum [a-z -]+ --json$/, 'command kvorum --json');
-
 const missingFrom = (present: ReadonlySet<string>): string[] =>
   releases.flatMap(({ file, lines }) =>
-    lines
-      .filter((line) => !present.has(line) && !present.has(asGlobal(line)))
-      .map((line) => `${file}: ${line}`),
+    lines.filter((line) => !present.has(line)).map((line) => `${file}: ${line}`),
   );
 
 beforeAll(async () => {
@@ -26,7 +20,7 @@ beforeAll(async () => {
     for await (const line of list()) today.add(`${kind} ${line}`);
 });
 
-test('the code has every interface of every release', () => {
+test('the code has every interface of 0.6.0 and later releases', () => {
   expect(missingFrom(today), 'restore these: released programs use them').toEqual([]);
   // `npm run interfaces` stores only after that check, so the command cannot accept a removal.
   // oxlint-disable-next-line node/no-process-env -- the command's only way to reach a test
