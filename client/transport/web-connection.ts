@@ -9,7 +9,7 @@ import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { LinkPace, OnBytes } from '../core/link-pace.ts';
 import type { PooledConnection } from './connection-pool.ts';
-import { frameOf, WebFrames } from './web-frames.ts';
+import { frameOf, WebFrames } from '../core/web-frames.ts';
 
 const contentType = 'application/grpc-web+proto';
 

@@ -21,7 +21,7 @@ import type { CallTiming, ClientChannel } from '../core/transport.ts';
 import { cacheOptions, mayBeCached, requestId, type CacheMode } from './fetch-cache.ts';
 import { diagnose } from './fetch-failure.ts';
 import { FollowingCommits } from '../core/multiplex/following-commits.ts';
-import { frameOf, readFrames } from './frames.ts';
+import { frameOf, readFrames } from '../core/web-frames.ts';
 import { isBrowser, isolatesRequests } from './runtime.ts';
 import { Multiplexer } from '../core/multiplex/multiplexer.ts';
 import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
@@ -88,7 +88,7 @@ export function fetchChannel(
   let streamCount = 0;
   const silenceHint = (): string =>
     streamCount === browserConnectionsMax
-      ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: upgrade the cluster, or use HTTPS with HTTP/2'
+      ? '; over HTTP/1.1 a browser opens only six connections to a host, and watches or feeds hold all six: let the proxy pass Web/Multiplex, or use HTTPS with HTTP/2'
       : isInBrowser && /^http:/i.test(endpoint)
         ? '; without HTTPS a browser opens only six connections to a host, and each tab with open streams holds one'
         : '';

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { kvMethods } from '../../api/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import { openKv } from '../../client/index.ts';
-import { frameOf } from '../../client/transport/web-frames.ts';
+import { frameOf } from '../../client/core/web-frames.ts';
 import { Web } from '../../protos/gen/web.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { clusterToken as token, startKvCluster } from '../support/cluster/kv-cluster.ts';

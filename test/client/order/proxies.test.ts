@@ -8,7 +8,7 @@ import { Calls } from '../../../client/internal/calls.ts';
 import { Kv } from '../../../client/kv.ts';
 import { nativeRuntime } from '../../../client/native/runtime.ts';
 import { fetchChannel } from '../../../client/web/fetch-channel.ts';
-import { frameOf } from '../../../client/web/frames.ts';
+import { frameOf } from '../../../client/core/web-frames.ts';
 import { keyedSender } from '../../../client/web/keyed-sender.ts';
 import { AtomicRequest, AtomicResponse, WriteOutcome } from '../../../protos/gen/kv.ts';
 import { MultiplexRequest } from '../../../protos/gen/web.ts';

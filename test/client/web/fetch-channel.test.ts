@@ -6,7 +6,7 @@ import { resumableStream } from '../../../client/core/streams/resumable-stream.t
 import { openKv } from '../../../client/web.ts';
 import { fetchChannel } from '../../../client/web/fetch-channel.ts';
 import { diagnose } from '../../../client/web/fetch-failure.ts';
-import { frameOf } from '../../../client/web/frames.ts';
+import { frameOf } from '../../../client/core/web-frames.ts';
 import { GetResponse } from '../../../protos/gen/kv.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { openKv } from '../../../client/web.ts';
 import type { Kv } from '../../../client/web.ts';
 import { cacheModes } from '../../../client/web/fetch-cache.ts';
-import { frameOf } from '../../../client/web/frames.ts';
+import { frameOf } from '../../../client/core/web-frames.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 

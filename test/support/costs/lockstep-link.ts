@@ -1,5 +1,5 @@
 /** A link between a client and a node in one thread, on which messages travel only when the test says so. */
-import { frameOf } from '../../../client/web/frames.ts';
+import { frameOf } from '../../../client/core/web-frames.ts';
 import type { CallHandler, ClientConnection } from '../../../net/index.ts';
 import { Web } from '../../../protos/gen/web.ts';
 import type { ManualClock } from '../manual-clock.ts';
