@@ -639,7 +639,7 @@ export class Kv {
         if (typeof versionstamp !== 'string') throw versionstamp;
         return { ok: true, versionstamp };
       });
-      return this.#calls.whenShown([mutation], result);
+      return this.#calls.awaitHooks([mutation], result);
     }
     return this.#send({ checks: [], mutations: [mutation] }, options ?? {}).then(committed);
   }

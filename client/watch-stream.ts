@@ -16,9 +16,9 @@ import type {
 import type { ClientEntry, WatchState } from './core/codec/kv-codec.ts';
 import type { WatchedPage } from './core/streams/watch-list.ts';
 import { isBefore } from './core/streams/watch.ts';
-import { isShown } from './internal/markers.ts';
-import type { Open } from './shown/shown-stream.ts';
-import { shownStream } from './shown/shown-streams.ts';
+import { forHook } from './internal/markers.ts';
+import type { Open } from './read-your-writes/hook-stream.ts';
+import { hookStream } from './read-your-writes/hook-streams.ts';
 
 /** Implements `Kv.watch`: one chunk per state, with all keys. Ends when the database closes or `signal` aborts. */
 export function watchStream<Chunk>(
@@ -31,8 +31,8 @@ export function watchStream<Chunk>(
   return readableOf(calls, signal, async function* (end) {
     const open: Open<WatchState> = (resumed) =>
       calls.client.watch(keys, { ...options, ...resumed, timeoutMs });
-    const states = shownOf(options)
-      ? shownStream(calls, { keys }, open, end)
+    const states = hookStateOf(options)
+      ? hookStream(calls, { keys }, open, end)
       : open({ signal: end });
     for await (const { entries } of states) yield toChunk(entries);
   });
@@ -57,20 +57,20 @@ export function watchListStream<T>(
     withExpiry,
     withPrimaryKey,
   };
-  const shown = shownOf(options);
+  const hook = hookStateOf(options);
   const toItem = (entry: ClientEntry): KvEntry<T> => toEntry<T>(calls.codec, entry);
   return readableOf(calls, signal, async function* (ended) {
     const open: Open<WatchedPage> = (resumed) => {
-      const known = shown?.page;
+      const known = hook?.page;
       const since = isBefore(resumed.since, known?.versionstamp)
         ? known?.versionstamp
         : resumed.since;
       return calls.client.watchList(query, { ...resumed, since, known, timeoutMs });
     };
-    const pages = shown ? shownStream(calls, query, open, ended) : open({ signal: ended });
+    const pages = hook ? hookStream(calls, query, open, ended) : open({ signal: ended });
     for await (const page of pages) {
       if (page.warning) throw new TypeError(page.warning);
-      if (shown) shown.page = page;
+      if (hook) hook.page = page;
       const entries = Object.assign(
         page.entries.map((entry) => toListed(entry, toItem)),
         { readVersionstamp: toReadVersionstamp(page.versionstamp) },
@@ -80,9 +80,9 @@ export function watchListStream<T>(
   });
 }
 
-function shownOf(options: object): { page?: WatchedPage } | undefined {
-  const marked: { readonly [isShown]?: { page?: WatchedPage } } = options;
-  return marked[isShown];
+function hookStateOf(options: object): { page?: WatchedPage } | undefined {
+  const marked: { readonly [forHook]?: { page?: WatchedPage } } = options;
+  return marked[forHook];
 }
 
 function readableOf<Chunk>(

@@ -70,7 +70,7 @@ export class Connection {
   #failing: Failing | undefined;
   /** A time and not a promise, because a probe may vanish with its request in workerd. */
   #nextProbeAt = -Infinity;
-  #doubtfulUntil = -Infinity;
+  #awaitsProbeUntil = -Infinity;
   #timer: Timer | undefined;
 
   readonly #onNeverConnected: ((error: KvorumCallError) => void) | undefined;
@@ -181,8 +181,8 @@ export class Connection {
       const now = this.#clock.monotonic();
       const knownAt = Math.max(this.#nextProbeAt, this.#failing?.lastAt ?? 0);
       // After a time without calls the outage may be over, so all callers wait for the probe.
-      if (now > knownAt + probePauseMs) this.#doubtfulUntil = now + probeWaitMs;
-      const until = this.#probeIfDue() ? now + probeWaitMs : this.#doubtfulUntil;
+      if (now > knownAt + probePauseMs) this.#awaitsProbeUntil = now + probeWaitMs;
+      const until = this.#probeIfDue() ? now + probeWaitMs : this.#awaitsProbeUntil;
       if (now < until) await this.prober?.hold(this.#awaitProbe(until));
     }
     if (this.#state !== 'offline' || this.#failing === undefined) return;

@@ -15,19 +15,19 @@ import { nextState, type HeldToken, type TokenEvent, type TokenState } from './t
 
 /** A token is renewed this long before its expiry, but not in the first half of its life. */
 const earlyMsMax = 60_000;
-/** The pause between renewals doubles up to this, until a node accepts a new token. A denial that stands has this pause at once. */
+/** The pause between renewals doubles up to this, until a node accepts a new token. Denials cause at most one renewal in this time. */
 export const pauseMsMax = 2000;
 export const pauseMsMin = 100;
 /** The longest pause between renewals that no call waits for. A page may stay signed out, or be refused, for days. */
 export const restMsMax = 60_000;
 /** Each refused token in a row lengthens that pause by this factor. */
 const restGrowth = 1.25;
-/** A renewal that takes this long no longer holds back the next. Its token is still welcome. */
+/** After this long, another renewal starts, so that a function that hangs does not block all calls. A late token is still used. */
 const hungMsMax = 5000;
-/** The same for a renewal that may have ended with another request of a worker. */
+/** The same in a worker, where a renewal never settles if the request that started the renewal has ended. */
 const foreignMsMax = 250;
-/** How long calls wait for the successor of a token that seems to have expired, before they let a node decide. */
-const doubtMsMax = 1000;
+/** How long calls wait for a new token after the expiry. They then send the old token, because the device's clock may be wrong. */
+const renewalWaitMsMax = 1000;
 /** How often a waiting caller checks whether a renewal is due: less often in a long outage. */
 const firstPollMs = 50;
 const pollMsMax = 1000;
@@ -38,9 +38,9 @@ export type TokenSourceOptions = {
   readonly timeoutMs: number;
   /** As in workerd: a promise belongs to one request, and may never settle once that request has ended. */
   readonly isolatesRequests?: boolean;
-  /** A source serves one user. This gets the result that would have replaced that user, and must call `close`. */
+  /** Gets another user's token, or null after a sign-out. Must call `close`, or pending calls would run as the next user. */
   readonly onDeparture: (result: string | null) => void;
-  /** With `mayHelp`, what was refused or denied is worth another attempt. */
+  /** `mayHelp` is true if there is a new token or a new right, so a stream that a node has refused should try again. */
   readonly onChange?: (mayHelp: boolean) => void;
   readonly connection?: Connection | undefined;
 };
@@ -50,7 +50,7 @@ type Reason = 'usual' | 'fresh' | 'denial';
 
 export type WaitOptions = {
   readonly signal?: AbortSignal | undefined;
-  /** For this long, the wait outlasts a function that returns null. */
+  /** For this long, the wait goes on after a sign-out or a refusal, so that a stream resumes when the user signs in again. */
   readonly patienceMs?: number;
 };
 
@@ -62,12 +62,14 @@ export class TokenSource {
   #state: TokenState = { name: 'waiting' };
   #latest: string | undefined;
   #hasWorked = false;
-  /** Renewals are numbered: the last that started, and that asked for a fresh token; the highest that ended, and with a result. */
+  /** Renewals are numbered, because they may end out of order. None of the next three numbers exceeds this one. */
   #lastStarted = 0;
+  /** The last renewal that asked for a fresh token. */
   #lastFresh = 0;
   #lastEnded = 0;
+  /** The newest renewal that returned a token or null. The results of earlier renewals are dropped. */
   #lastWithResult = 0;
-  /** The function's cache will not do until a fresh call has had a result: the cached token may be a former user's. */
+  /** True from a refusal or a reset until a fresh token arrives. The function's cache may have the refused token, or a former user's. */
   #owesFresh = false;
   /** Undefined unless the last renewal is pending. */
   #askedAt: number | undefined;
@@ -106,7 +108,7 @@ export class TokenSource {
     return this.#state.name !== 'signed-in' || this.#owesFresh;
   }
 
-  /** Starts with the result that ended the former user's source. Without a result, the first token must be fresh. */
+  /** Starts with the result that ended the former user's source. A reset has no result, and the cache may still have that user's token. */
   succeed(result: string | null | undefined): void {
     if (result === undefined) this.#owesFresh = true;
     else this.#apply(this.#eventOf(result, 0));
@@ -119,7 +121,8 @@ export class TokenSource {
     const leftMs = this.#leftMs(token);
     if (leftMs > token.earlyMs || this.#closedError) return token;
     const now = this.clock.monotonic();
-    if (leftMs <= 0 && now < (token.doubtedUntil ??= now + doubtMsMax)) return undefined;
+    if (leftMs <= 0 && now < (token.awaitsRenewalUntil ??= now + renewalWaitMsMax))
+      return undefined;
     if (this.#mayRenew(this.#hungMs)) void this.#renew();
     return token;
   }
@@ -153,7 +156,7 @@ export class TokenSource {
       }
       const sleepMs = Math.min(firstPollMs + waitedMs / 20, pollMsMax, timeoutMs - waitedMs);
       await this.#sleep(sleepMs, own, signal);
-      // It belongs to the render that called the function, and to no other caller.
+      // A framework throws this to redirect or to stop a render. It must reach the render that called the function, and no other.
       if (isControlFlow(ownCause)) throw ownCause;
       waitedMs = this.clock.monotonic() - beganAt;
       const token = waitedMs >= timeoutMs / 2 ? this.#state.token : this.take();
@@ -279,7 +282,7 @@ export class TokenSource {
     return Math.min(expiresAt.monotonic - clock.monotonic(), expiresAt.wall - clock.wall());
   }
 
-  /** Returns the last refusal while streams and listeners must let it stand, so that they do not flood the provider. */
+  /** Returns the last refusal during the pause after it. Streams and listeners retry without end, and would flood the provider with renewals. */
   #standingRefusal(): KvorumCallError | undefined {
     const { refusal, failure } = this.#state;
     const restMs = Math.min(pauseMsMin * restGrowth ** this.#refusedCount, restMsMax);
@@ -292,7 +295,10 @@ export class TokenSource {
     return this.clock.monotonic() >= dueAt;
   }
 
-  /** A function that fails may be one whose first parameter means something else. After a reset, its cache is never used. */
+  /**
+   * A function whose first parameter means something else may fail whenever it is asked for a fresh token. So after a failure, a call
+   * asks as usual, except after a reset: the cache may then have the former user's token.
+   */
   #nextReason(isForListeners = false): Reason {
     const mayInsist = isForListeners || this.#latest === undefined || !this.#state.failure;
     return this.#owesFresh && mayInsist ? 'fresh' : 'usual';
@@ -366,7 +372,7 @@ export class TokenSource {
     this.#options.onChange?.(mayHelp && event.kind === 'token');
   }
 
-  /** Each caller has its own timer, and awaits only its `own` renewal; see `isolatesRequests`. */
+  /** Each caller has its own timer, and awaits only its `own` renewal. In workerd, another request's promise may never settle. */
   #sleep(ms: number, own: Promise<void> | undefined, signal?: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {

@@ -11,7 +11,8 @@ export type HeldToken = {
   readonly expiresAt: { readonly monotonic: number; readonly wall: number };
   readonly earlyMs: number;
   isAccepted: boolean;
-  doubtedUntil?: number;
+  /** Set once the token seems to have expired. Until then, calls wait for a new token. */
+  awaitsRenewalUntil?: number;
 };
 
 export type TokenState = {

@@ -71,7 +71,7 @@ export class Calls {
   readonly connection: Connection;
   readonly user: CurrentUser;
   /** Settles like `commit`. Once the client has had a hook, it also waits until the hooks have the result. */
-  whenShown = <Result extends Committed>(
+  awaitHooks = <Result extends Committed>(
     _: AtomicWrite['mutations'],
     commit: Promise<Result>,
   ): Promise<Result> => commit;
@@ -328,7 +328,7 @@ export class Calls {
   commit(write: AtomicWrite, options: CallOptions & Placed, readCount = 0): Promise<AtomicOutcome> {
     const deadline = this.deadlineOf(options);
     const held = options[heldTicket];
-    if (held) return this.whenShown(write.mutations, held.owner.send(write, deadline));
+    if (held) return this.awaitHooks(write.mutations, held.owner.send(write, deadline));
     this.checkOpen();
     options.signal?.throwIfAborted();
     this.sender.writes?.flush();
@@ -336,7 +336,7 @@ export class Calls {
     this.order.lines.addCommit(commit.ticket, write, readCount);
     const committed = this.endingTicket(commit.ticket, () => commit.send(write, deadline));
     if (readCount > 0) committed.catch(() => commit.coverReads(write));
-    return this.whenShown(write.mutations, committed);
+    return this.awaitHooks(write.mutations, committed);
   }
 
   async renewToken(options: CallOptions): Promise<void> {

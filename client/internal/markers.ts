@@ -17,11 +17,11 @@ export const opensLazily = Symbol.for('kvorum.opensLazily');
 /** On the web client's `openKv`: the same function without the promise, so that a provider has its client in the first render. */
 export const opensNow = Symbol.for('kvorum.opensNow');
 
-/** An option of `watch` and `watchList` whose value is a `Shown`. The client's writes then wait for the stream. */
-export const isShown = Symbol.for('kvorum.isShown');
+/** An option of `watch` and `watchList` whose value is a `HookState`. The client's writes then wait for the stream. */
+export const forHook = Symbol.for('kvorum.isShown');
 
 /** The client keeps a live list's last page here. A longer list that starts with that page fetches only the rest. */
-export type Shown = { page?: object | undefined };
+export type HookState = { page?: object | undefined };
 
 /** An option of `list`: a function that is told of a range beyond an index, which the client would refuse (Y-7). */
 export const onSkippedIndex = Symbol.for('kvorum.onSkippedIndex');

@@ -1,6 +1,6 @@
 /**
- * Gives each call its place behind the earlier calls on the same keys (A-12). Keys are known by their fingerprints, so a
- * collision only makes a call wait needlessly.
+ * Gives each call its place behind the earlier calls on the same keys (A-12). A line is the queue of one key's pending calls.
+ * Keys are known by their fingerprints, so a collision only makes a call wait needlessly.
  */
 import { hasTarget } from '../../api/model/index.ts';
 import { fingerprintOf } from '../../base/byte-arrays.ts';
@@ -25,7 +25,7 @@ import { Ticket } from './ticket.ts';
  * once they have queued up in this many ticks, reads stop holding writes back.
  */
 const backlogsMax = 4;
-/** A key stays busy this long after a read has last waited for a write. */
+/** A key stays busy this long after its last backlog or read. Otherwise each burst would build up a new backlog first. */
 const busyMs = 1000;
 const busyKeysMax = 1000;
 const allKeys: Span = { start: new Uint8Array(), end: /* @__PURE__ */ Uint8Array.of(0xff, 0xff) };
@@ -34,7 +34,7 @@ const allKeys: Span = { start: new Uint8Array(), end: /* @__PURE__ */ Uint8Array
 export type Holder = 'write' | 'upload' | 'stream';
 
 type Line = {
-  /** The last call, its use, and how many range deletions came before it. */
+  /** The last call, its use, and how many range deletions came before it. If the count is still current, no deletion is later than the call. */
   call: Ticket;
   use: KeyUse;
   deletionCount: number;
@@ -44,10 +44,11 @@ type Line = {
    */
   last: Ticket;
   lastWrite: Ticket | undefined;
-  /** What the last call follows. So do the calls that run concurrently with the last call. */
+  /** What the last call follows. A call that runs concurrently with the last call follows this too, or would overtake the earlier calls. */
   after: Ticket | undefined;
   /** False for the first of several commits with equal checks. Only one can succeed, and a later one must not win that race. */
   allowsConcurrent: boolean;
+  /** A blob's `stream` has joined the line. A get then follows only `lastWrite`; see `Holder`. */
   isStreaming: boolean;
   /** In how many ticks a write has queued behind a read that was itself waiting, and the last of these ticks. */
   backlogs: number;
@@ -80,7 +81,10 @@ export class KeyLines {
     this.#add(ticket, { kind: 'set', key }, reading, 'get');
   }
 
-  /** Later writes do not wait for a range, whose read may take long. Without a span, this is a view: it reads no blobs. */
+  /**
+   * A range read waits for the earlier writes, but takes no place: a long list would block every later write in its range. Without a
+   * span, this is a view. A view reads no blobs, and so does not wait for uploads.
+   */
   addRangeRead(ticket: Ticket, span?: Span): void {
     const { write, upload } = this.#spans;
     for (const index of [write, this.#deletions, ...(span ? [upload] : [])])
@@ -88,7 +92,7 @@ export class KeyLines {
   }
 
   addCommit(ticket: Ticket, write: AtomicWrite, readCount: number): void {
-    // Range deletions need no order among themselves.
+    // A range deletion does not follow other range deletions, because either order deletes the same keys.
     const ranges = write.mutations.filter((mutation) => hasTarget(mutation, 'range'));
     for (const range of ranges)
       for (const index of Object.values(this.#spans)) follow(ticket, index, spanOfChange(range));
@@ -101,7 +105,7 @@ export class KeyLines {
     this.#add(ticket, { kind: 'set', key }, exclusive, holder);
   }
 
-  /** Returns the last call on the key, or a range deletion that may have come later. */
+  /** Returns the last call on the key, or a range deletion that may have come later. A set that joined a batch before that deletion would be deleted. */
   lastOn(key: Uint8Array): Ticket | undefined {
     const line = this.#lines.get(fingerprintOf(key));
     if (this.#deletions.isEmpty || line?.deletionCount === this.#deletionCount) return line?.call;

@@ -1,7 +1,7 @@
 /** The external stores of the hooks. A store joins its feed only when React subscribes, so a render has no effects. */
 import { livePageEntriesMax } from '../../api/limits.ts';
 import type { KvCurrentUser, KvUserStatus } from '../core/current-user.ts';
-import { isShown, type Shown } from '../internal/markers.ts';
+import { forHook, type HookState } from '../internal/markers.ts';
 import type { Kv } from '../kv.ts';
 import type { KvEntry, KvKey, KvListSelector } from '../types.ts';
 import { codeOf, feedOf, userOf, type Client, type Feed } from './feeds.ts';
@@ -16,7 +16,7 @@ export type Store<State> = {
 };
 
 /** A page of a feed, and what the client needs to continue it. */
-type Page<T> = { readonly entries: readonly KvEntry<T>[]; readonly shown: Shown };
+type Page<T> = { readonly entries: readonly KvEntry<T>[]; readonly hook: HookState };
 
 const nothing = (): void => undefined;
 
@@ -65,7 +65,7 @@ export function entryStore<T>(
   const subscribe = (onChange: () => void): (() => void) => {
     if (!kv || !key) return nothing;
     const own = (feed = feedOf<Data>(kv, idOf(key), async function* (signal) {
-      const options = { signal, [isShown]: {} };
+      const options = { signal, [forHook]: {} };
       for await (const [{ value, versionstamp }] of kv.watch<[T]>([key], options))
         yield { value, versionstamp };
     }));
@@ -129,12 +129,12 @@ export class ListStore<T> implements Store<LiveList<T>> {
   };
 
   readonly #loadMore = (): void => {
-    const shown = this.#feeds[0]?.feed.state.data?.shown;
-    if (shown && this.#state.loadMore && !this.#state.isLoadingMore)
-      this.#join(Math.min(this.#length + this.#step, this.#lengthMax), shown);
+    const hook = this.#feeds[0]?.feed.state.data?.hook;
+    if (hook && this.#state.loadMore && !this.#state.isLoadingMore)
+      this.#join(Math.min(this.#length + this.#step, this.#lengthMax), hook);
   };
 
-  #join(length: number, shorter: Shown): void {
+  #join(length: number, shorter: HookState): void {
     const [kv, selector] = [this.#kv, this.#selector];
     if (!kv || !selector) return;
     // One more entry tells whether there are more.
@@ -145,9 +145,9 @@ export class ListStore<T> implements Store<LiveList<T>> {
       kv,
       idOf({ selector, options }),
       async function* (signal, isRestart) {
-        const shown = isRestart ? {} : { ...shorter };
-        const marked = { ...options, signal, [isShown]: shown };
-        for await (const entries of kv.watchList<T>(selector, marked)) yield { entries, shown };
+        const hook = isRestart ? {} : { ...shorter };
+        const marked = { ...options, signal, [forHook]: hook };
+        for await (const entries of kv.watchList<T>(selector, marked)) yield { entries, hook };
       },
     );
     const joined = { feed, length, leave: nothing };
@@ -174,18 +174,18 @@ export class ListStore<T> implements Store<LiveList<T>> {
   }
 
   #update(): void {
-    const [shown, next] = this.#feeds;
-    if (!shown) return;
-    const last = next ?? shown;
+    const [current, next] = this.#feeds;
+    if (!current) return;
+    const last = next ?? current;
     const { data, error } = last.feed.state;
     if (codeOf(error) === 'ANSWER_TOO_LARGE' && last.length > this.#step) {
       // The list stays at a length that fits in a page.
-      this.#lengthMax = next ? shown.length : Math.max(this.#step, shown.length - this.#step);
+      this.#lengthMax = next ? current.length : Math.max(this.#step, current.length - this.#step);
       if (!next) return this.#startAt(this.#lengthMax);
       this.#leave(1);
     } else if (next && (data ?? error)) {
       this.#feeds.shift();
-      shown.leave();
+      current.leave();
       this.#length = next.length;
     }
     this.#state = this.#read();

@@ -1,7 +1,7 @@
 /** How long a commit waits for a hook's stream. */
 import { expect, test, vi } from 'vitest';
 import { pause } from '../../../base/clock.ts';
-import { ShownStream } from '../../../client/shown/shown-stream.ts';
+import { HookStream } from '../../../client/read-your-writes/hook-stream.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { stamp } from '../core/fake-cluster.ts';
 
@@ -13,7 +13,7 @@ const pageAt = (index, key) => ({
 test('a set does not wait for a page that an earlier commit has pushed its key out of', async () => {
   const clock = new ManualClock();
   const subject = { start: Uint8Array.of(0), end: Uint8Array.of(9), reverse: false, limit: 1 };
-  const stream = new ShownStream(subject, { clock, validate: () => Promise.resolve([]) });
+  const stream = new HookStream(subject, { clock, validate: () => Promise.resolve([]) });
   const open = async function* () {
     yield pageAt(1, 5);
     await pause(clock, 10);

@@ -6,7 +6,7 @@ import { withIndexes } from '../indexes.ts';
 import type { Calls, Committed } from '../internal/calls.ts';
 import { versionstampOf } from '../internal/keys.ts';
 import { spanOfName, spanOfPrefix, touches, type Span } from '../internal/spans.ts';
-import { ShownStream, type Open, type State, type Subject } from './shown-stream.ts';
+import { HookStream, type Open, type State, type Subject } from './hook-stream.ts';
 
 /** The definitions of the indexes are fetched again after this long, or for a new stream. */
 const indexesMs = 10_000;
@@ -14,19 +14,19 @@ const indexesMs = 10_000;
 /** Undefined while the definitions are unknown. Any range with a name may then be of an index. */
 type Indexes = readonly IndexInfo[] | undefined;
 
-const streamsByCalls = new WeakMap<Calls, ShownStreams>();
+const streamsByCalls = new WeakMap<Calls, HookStreams>();
 
 /** Yields the states of `open`. Until `end` aborts, the commits of `calls` wait for them. */
-export async function* shownStream<T extends State>(
+export async function* hookStream<T extends State>(
   calls: Calls,
   subject: Subject,
   open: Open<T>,
   end: AbortSignal,
 ): AsyncGenerator<T, void, undefined> {
-  const streams = streamsByCalls.get(calls) ?? new ShownStreams(calls);
+  const streams = streamsByCalls.get(calls) ?? new HookStreams(calls);
   streamsByCalls.set(calls, streams);
-  calls.whenShown = (mutations, commit) => streams.after(mutations, commit);
-  const stream = new ShownStream(subject, {
+  calls.awaitHooks = (mutations, commit) => streams.after(mutations, commit);
+  const stream = new HookStream(subject, {
     clock: calls.clock,
     validate: (checks, options) => calls.reads.validate(checks, options),
   });
@@ -40,9 +40,9 @@ export async function* shownStream<T extends State>(
   }
 }
 
-class ShownStreams {
+class HookStreams {
   readonly #calls: Calls;
-  readonly #streams = new Set<ShownStream>();
+  readonly #streams = new Set<HookStream>();
   #indexes: { readonly until: number; all?: Indexes } | undefined;
 
   constructor(calls: Calls) {
@@ -50,7 +50,7 @@ class ShownStreams {
   }
 
   /** Returns a function that removes the stream. */
-  add(stream: ShownStream): () => void {
+  add(stream: HookStream): () => void {
     this.#indexes = undefined;
     this.#streams.add(stream);
     return () => void this.#streams.delete(stream);
@@ -64,7 +64,7 @@ class ShownStreams {
     this.#fetchIndexes(mutations);
     const result = await commit;
     const versionstamp = committedAt(result);
-    const catchUp = async (stream: ShownStream): Promise<void> => {
+    const catchUp = async (stream: HookStream): Promise<void> => {
       const { spans } = stream;
       const own = mutations.filter((each) => spans.some((span) => touches(each, span)));
       const isFed = spans.some((span) => feeds(mutations, span, this.#indexes?.all));
@@ -82,7 +82,7 @@ class ShownStreams {
     if (!spans.some((span) => feeds(mutations, span, undefined))) return;
     const fetched: { readonly until: number; all?: Indexes } = { until: now + indexesMs };
     this.#indexes = fetched;
-    withIndexes(this.#calls, [], {}, (indexes) => indexes.listIfSupported()).then(
+    withIndexes(this.#calls, [], {}, (indexes) => indexes.list()).then(
       (all) => (fetched.all = all),
       () => undefined,
     );

@@ -47,13 +47,13 @@ type Waiter = {
   readonly end: () => void;
 };
 
-export class ShownStream {
+export class HookStream {
   readonly #subject: Subject;
   readonly #deps: Deps;
   /** Bounded by the client's pending commits. */
   readonly #waiters = new Set<Waiter>();
-  #shown: State | undefined;
-  /** The shown state is known to be current at this versionstamp. */
+  #latest: State | undefined;
+  /** The latest state is known to be current at this versionstamp. */
   #currentAt: Uint8Array | undefined;
   /** The newest commit that has returned without the stream's having it. No older state is shown. */
   #floor: Uint8Array | undefined;
@@ -72,7 +72,7 @@ export class ShownStream {
   get spans(): readonly Span[] {
     const subject = this.#subject;
     if ('keys' in subject) return subject.keys.map(spanOfKey);
-    return this.#shown ? this.#checksOf(this.#shown).map(spanOfCheck) : [subject];
+    return this.#latest ? this.#checksOf(this.#latest).map(spanOfCheck) : [subject];
   }
 
   async *follow<T extends State>(
@@ -90,7 +90,7 @@ export class ShownStream {
           this.#isResponsive = true;
           if (isBefore(state.versionstamp, this.#floor)) break;
           this.#floor = undefined;
-          this.#shown = state;
+          this.#latest = state;
           this.#currentAt = state.versionstamp;
           this.#advance();
           yield state;
@@ -130,14 +130,14 @@ export class ShownStream {
         // The state reaches the hook, and React renders it, in microtasks.
         clock.soon(resolve);
       };
-      const waiter: Waiter = { versionstamp, changed: isCertain ? this.#shown : undefined, end };
+      const waiter: Waiter = { versionstamp, changed: isCertain ? this.#latest : undefined, end };
       this.#waiters.add(waiter);
       this.#advance();
     });
   }
 
   #advance(): void {
-    const state = this.#shown;
+    const state = this.#latest;
     let wanted: Uint8Array | undefined;
     for (const { versionstamp, changed, end } of this.#waiters) {
       if (!isBefore(this.#currentAt, versionstamp)) end();
@@ -156,7 +156,7 @@ export class ShownStream {
       // After an outage, the restart finds out. A cluster that refuses the check must not slow down every write.
       if (isUnavailable(error)) return;
     }
-    if (failed.length > 0 || state !== this.#shown) return;
+    if (failed.length > 0 || state !== this.#latest) return;
     this.#checked = undefined;
     this.#currentAt = wanted;
     this.#advance();
