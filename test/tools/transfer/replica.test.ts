@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import Sqlite from 'libsql';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
 import { openFile } from '../../../tools/transfer/source.ts';
 import { temporaryDirectory } from '../../storage/backup/samples.ts';
@@ -7,7 +7,7 @@ import { collect } from './fixtures.ts';
 
 async function readReplica(change = '') {
   const path = join(temporaryDirectory(), 'replica');
-  const file = new Sqlite(path);
+  const file = new DatabaseSync(path);
   file.exec(`
     create table kv_snapshot as select x'026100' k, x'07' v, 3 v_encoding, -1 expiration_ms;
     create view kv as select * from kv_snapshot;

@@ -1,10 +1,11 @@
 /** Windows cannot remove an open file. On Linux, /proc shows what is open. */
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Message, Pages } from '../../../tools/transfer/item.ts';
 import { SqliteFile } from '../../../tools/transfer/sqlite/file.ts';
 import { SqliteReader } from '../../../tools/transfer/sqlite/reader.ts';
+import { schema } from '../../../tools/transfer/sqlite/schema.ts';
 import { writeSqlite } from '../../../tools/transfer/sqlite/writer.ts';
 import { temporaryDirectory } from '../../storage/backup/samples.ts';
 import { openFilesBelow } from '../../support/open-files.ts';
@@ -53,9 +54,11 @@ describe.runIf(existsSync('/proc/self/fd'))('a SQLite file is closed', () => {
   test('in the middle of a query', async () => {
     const path = await written();
     const reader = new SqliteReader(path, new Set());
-    await reader.read(new Uint8Array())[Symbol.asyncIterator]().next();
+    const pages = reader.read(new Uint8Array())[Symbol.asyncIterator]();
+    await pages.next();
     reader.close();
     expect(openFilesBelow(path)).toEqual([]);
+    expect(await pages.return?.()).toMatchObject({ done: true });
   });
 
   test.each([
@@ -73,4 +76,48 @@ describe.runIf(existsSync('/proc/self/fd'))('a SQLite file is closed', () => {
     expect(() => new SqliteReader(path, new Set())).toThrow('SQLite cannot read it');
     expect(openFilesBelow(path)).toEqual([]);
   });
+});
+
+const readAll = async (path: string) => {
+  const reader = new SqliteReader(path, new Set());
+  onTestFinished(() => reader.close());
+  return await collect(reader.read(new Uint8Array()));
+};
+
+test('an empty value and the largest versionstamp survive, and no journal is written', async () => {
+  const path = join(temporaryDirectory(), 'out');
+  const versionstamp = Buffer.from('7fffffffffffffff0000', 'hex');
+  const entry = { kind: 'entry', key: Buffer.of(2, 97, 0), versionstamp } as const;
+  async function* pages(): Pages {
+    yield await Promise.resolve([
+      { ...entry, value: { encoding: 'bytes', bytes: new Uint8Array() } },
+    ]);
+    expect(readdirSync(dirname(path))).toEqual(['out']);
+  }
+  await writeSqlite(path, pages(), new Set());
+  expect(await readAll(path)).toMatchObject([{ ...entry, value: { bytes: Buffer.of() } }]);
+});
+
+test('an integer above 2⁵³ is rounded', async () => {
+  const path = await written(`update queue set ts = ${2n ** 60n + 1n}`);
+  expect((await readAll(path))[0]).toMatchObject({ dueMs: 2 ** 60 });
+});
+
+test('a file that a program has open is read with its log, as of one moment', async () => {
+  const path = await written();
+  const program = new SqliteFile(path);
+  onTestFinished(program.close);
+  program.exec('pragma journal_mode = wal; delete from queue where rowid > 3');
+  const reader = new SqliteReader(path, new Set());
+  onTestFinished(() => reader.close());
+  program.exec('delete from queue');
+  expect(await collect(reader.read(new Uint8Array()))).toHaveLength(3);
+});
+
+test('a file in UTF-16 is refused', () => {
+  const path = join(temporaryDirectory(), 'wide');
+  const file = new SqliteFile(path);
+  file.exec(`pragma encoding = 'UTF-16'; ${schema}`);
+  file.close();
+  expect(() => new SqliteReader(path, new Set())).toThrow('not UTF-8');
 });

@@ -1,5 +1,6 @@
 /** Reads the SQLite file of Deno's local KV and of denokv, as one snapshot and without changing it. */
 import { existsSync, realpathSync, statSync } from 'node:fs';
+import type { SQLInputValue } from 'node:sqlite';
 import { setImmediate } from 'node:timers/promises';
 import { isCount } from '../../../base/brand.ts';
 import { viewAt } from '../../../base/bytes.ts';
@@ -8,7 +9,7 @@ import { definitionFromJson } from '../definitions.ts';
 import { invalidSource, TransferError } from '../errors.ts';
 import { describe, encodings, rangeOf } from '../item.ts';
 import type { Definition, Entry, Item, Message, Notes, SourcePages, Position } from '../item.ts';
-import { attached, SqliteFile } from './file.ts';
+import { SqliteFile, type Row } from './file.ts';
 import { checkReplica } from './replica.ts';
 import { definitions, namedQueues, orderedQueues, schemaVersion } from './schema.ts';
 import { versionstampBytes } from '../../../api/model/index.ts';
@@ -18,8 +19,6 @@ const fetchedEntries = 250;
 const pageItemsMax = 500;
 const pageBytesMax = 1024 * 1024;
 const notBlobs = 'a key or value in the table kv is not a blob';
-
-type Row = readonly unknown[];
 
 export class SqliteReader {
   readonly #path: string;
@@ -43,7 +42,7 @@ export class SqliteReader {
       this.#database = database;
       database.exec('begin');
       const tables = database.rows(
-        `select name from ${attached}.sqlite_master where type in ('table', 'view')`,
+        `select name from sqlite_master where type in ('table', 'view')`,
       );
       this.#tables = new Set(Array.from(tables, ([name]) => name));
       if (!this.#tables.has('kv') || !this.#tables.has('migration_state')) {
@@ -52,6 +51,8 @@ export class SqliteReader {
         );
       }
       const first = (query: string): unknown => [...this.#database.rows(query)][0]?.[0];
+      // The entries are joined as text, which SQLite would convert.
+      if (first('pragma encoding') !== 'UTF-8') throw invalidSource('its encoding is not UTF-8');
       this.#version = Number(first('select version from migration_state where k = 0'));
       checkReplica(this.#tables, first, notes);
       if (!(this.#version <= schemaVersion)) {
@@ -84,10 +85,8 @@ export class SqliteReader {
 
   /** Counts entries and messages. The first call scans the file, so a short import should make none. */
   position(prefix: Uint8Array): Position {
-    const count = (from: string, bounds: readonly Buffer[] = []): number => {
-      const query = this.#database.prepare(`select count(*) from ${from}`);
-      return Number(asRow(query.raw().all([...bounds])[0])[0]);
-    };
+    const count = (from: string, bounds: readonly Buffer[] = []): number =>
+      Number([...this.#database.rows(`select count(*) from ${from}`, ...bounds)][0]?.[0]);
     try {
       this.#total ??= ['queue_running', 'queue', namedQueues, orderedQueues]
         .filter((table) => this.#tables.has(table))
@@ -107,7 +106,7 @@ export class SqliteReader {
 
   *#pages(prefix: Uint8Array): Generator<readonly (Item | Definition)[]> {
     if (this.#tables.has(definitions)) {
-      const query = `select cast(json as blob) from ${definitions} order by rowid`;
+      const query = `select cast(json as text) from ${definitions} order by rowid`;
       for (const row of this.#database.rows(query)) yield [toDefinition(row)];
     }
     yield* this.#entries(prefix);
@@ -124,7 +123,7 @@ export class SqliteReader {
   }
 
   *#messages(): Generator<Message> {
-    const fields = 'data, cast(backoff_schedule as blob), cast(keys_if_undelivered as blob)';
+    const fields = 'data, cast(backoff_schedule as text), cast(keys_if_undelivered as text)';
     const queues = {
       // A message whose handler had not finished is due again.
       queue_running: `select '', 0, ${fields} from queue_running order by deadline, id`,
@@ -138,13 +137,13 @@ export class SqliteReader {
     }
   }
 
-  /** Fetches many entries as one row, because a buffer from the library costs more than importing an entry. */
+  /** Fetches many entries as one row, because a buffer from Node.js costs more than importing an entry. */
   *#entries(prefix: Uint8Array): Generator<readonly Entry[]> {
     const expiry = this.#version < schemaVersion ? '-1' : 'expiration_ms';
     const stamped = [
       ...this.#database.rows(`select 1 from pragma_table_info('kv') where name = 'version'`),
     ];
-    const query = this.#database.prepare(`
+    const query = `
       select
         cast(group_concat(k || v, '') as blob),
         max(k),
@@ -153,13 +152,13 @@ export class SqliteReader {
         json_group_array(length(v)),
         json_group_array(v_encoding),
         json_group_array(${expiry})
-      from (select * from kv where k > ? and k < ? order by k limit ${fetchedEntries})`);
+      from (select * from kv where k > ? and k < ? order by k limit ${fetchedEntries})`;
     const [start, end] = rangeOf(prefix);
     // A number sorts before any text or blob, so that malformed keys show up too.
-    let after: unknown = prefix.length === 0 ? -Number.MAX_VALUE : start;
-    for (query.raw(); ;) {
-      const [row] = query.all([after, end]);
-      const [bytes, last, stamps, ...columns] = asRow(row);
+    let after: SQLInputValue = prefix.length === 0 ? -Number.MAX_VALUE : start;
+    for (;;) {
+      const [row = []]: readonly Row[] = [...this.#database.rows(query, after, end)];
+      const [bytes, last = null, stamps, ...columns]: Row = row;
       if (!(bytes instanceof Uint8Array)) return;
       yield toEntries(columns.map(parseList), bytes, Buffer.from(String(stamps), 'hex'));
       after = last;
@@ -182,7 +181,7 @@ export class SqliteReader {
 
 /** `bytes` has each key and its value. */
 function toEntries(
-  columns: readonly (Row | undefined)[],
+  columns: readonly (readonly unknown[] | undefined)[],
   bytes: Uint8Array,
   stamps: Uint8Array,
 ): readonly Entry[] {
@@ -213,10 +212,6 @@ function toEntries(
   });
   if (at !== bytes.length) throw invalidSource(notBlobs);
   return entries;
-}
-
-function asRow(row: unknown): Row {
-  return Array.isArray(row) ? row : [];
 }
 
 function toDefinition([json]: Row): Definition {

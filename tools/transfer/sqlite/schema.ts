@@ -1,5 +1,4 @@
 /** The tables of Deno KV. */
-import { attached } from './file.ts';
 
 /** How many of its migrations Deno finds applied. */
 export const schemaVersion = 3;
@@ -18,17 +17,17 @@ const message = `id text not null, data blob not null, backoff_schedule text not
   keys_if_undelivered blob not null`;
 
 export const schema = `
-  create table ${attached}.migration_state (k integer not null primary key, version integer not null);
-  create table ${attached}.data_version (k integer primary key, version integer not null, seq integer not null default 0);
-  create table ${attached}.kv (
+  create table migration_state (k integer not null primary key, version integer not null);
+  create table data_version (k integer primary key, version integer not null, seq integer not null default 0);
+  create table kv (
     k blob primary key, v blob not null, v_encoding integer not null, version integer not null,
     seq integer not null default 0, expiration_ms integer not null default -1
   ) without rowid;
-  create index ${attached}.kv_expiration_ms_idx on kv (expiration_ms);
-  create table ${attached}.queue (ts integer not null, ${message}, primary key (ts, id));
-  create table ${attached}.queue_running (deadline integer not null, ${message}, primary key (deadline, id));
-  create table ${attached}.${namedQueues} (ts integer not null, ${message}, topic text not null);
-  create table ${attached}.${orderedQueues} (ts integer not null, ${message}, topic text not null, ordering_key blob not null);
-  create table ${attached}.${definitions} (json text not null);
+  create index kv_expiration_ms_idx on kv (expiration_ms);
+  create table queue (ts integer not null, ${message}, primary key (ts, id));
+  create table queue_running (deadline integer not null, ${message}, primary key (deadline, id));
+  create table ${namedQueues} (ts integer not null, ${message}, topic text not null);
+  create table ${orderedQueues} (ts integer not null, ${message}, topic text not null, ordering_key blob not null);
+  create table ${definitions} (json text not null);
   insert into migration_state values (0, ${schemaVersion});
 `;
