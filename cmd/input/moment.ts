@@ -47,7 +47,7 @@ export function parseMoment(text: string, now: number): Parsed<Moment> | undefin
   return 'value' in today && today.value.time > now ? daysAgo(1) : today;
 }
 
-/** How far the local clock is ahead of UTC, in milliseconds. */
+/** How far the local clock is ahead of UTC, in milliseconds. `Temporal` would take a zone such as TZ=JST-9 for UTC. */
 export function localOffsetAt(time: number): number {
   return -new Date(time).getTimezoneOffset() * minuteMs;
 }

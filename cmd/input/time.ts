@@ -1,5 +1,4 @@
 /** Reads points in time: ISO 8601 dates, and Unix time in seconds or milliseconds. */
-/// <reference lib="esnext.temporal" />
 import type { Parsed } from './parsed.ts';
 
 /** As seconds this is in the year 5138, and as milliseconds in 1973, so no likely time is misread. */
@@ -47,16 +46,13 @@ export function parseTime(text: string): Parsed<number> {
     : { value };
 }
 
+/** Uses no `Temporal`: some builds of Node.js 26 lack it, and a restore to a time must work on them. */
 function toUnixMs(fields: Readonly<Record<string, string | undefined>>): number {
   const { year, month, day, hour = '00', minute = '00', second = '00', fraction = '' } = fields;
   const { sign = '+', zoneHour = '00', zoneMinute = '00' } = fields;
-  // ISO 8601 has 24:00 for the end of a day, but `Temporal` has not.
-  const isDayEnd = /^240+$/.test(hour + minute + second + fraction);
-  const time = `${isDayEnd ? '00' : hour}:${minute}:${second}.${fraction.padEnd(3, '0').slice(0, 3)}`;
-  try {
-    const text = `${year}-${month}-${day}T${time}${sign}${zoneHour}:${zoneMinute}`;
-    return Temporal.Instant.from(text).add({ hours: isDayEnd ? 24 : 0 }).epochMilliseconds;
-  } catch {
-    return Number.NaN;
-  }
+  const dayText = `${year}-${month}-${day}`;
+  // `Date` checks every field, except that it lets 31 February run over into March.
+  if (new Date(dayText).getUTCDate() !== Number(day)) return Number.NaN;
+  const ms = fraction.padEnd(3, '0').slice(0, 3);
+  return Date.parse(`${dayText}T${hour}:${minute}:${second}.${ms}${sign}${zoneHour}:${zoneMinute}`);
 }
