@@ -25,7 +25,7 @@ export const realDeno: DenoGlobal | undefined =
 
 /** Asks Deno without prompting the user. Other runtimes permit everything. */
 export function isPermitted(permission: {
-  readonly name: 'env' | 'net' | 'read' | 'run' | 'sys';
+  readonly name: 'env' | 'net' | 'read' | 'sys';
   readonly kind?: string;
   readonly host?: string;
   readonly variable?: string;

@@ -36,13 +36,10 @@ import { dirname } from 'node:path';
 import { codeOf, reasonOf } from '../../base/errors.ts';
 import { IoError, UnreadableError } from '../errors.ts';
 import type { Disk, DiskFile, DiskSpace } from './disk.ts';
-import { findFragmentBytes } from './fragment-size.ts';
 import { readThreads } from '../../base/read-threads.ts';
 
 export class NodeDisk implements Disk {
   readonly #platform: string;
-  /** Cached by path. */
-  readonly #fragmentBytes = new Map<string, number>();
 
   constructor(platform: string = process.platform) {
     this.#platform = platform;
@@ -167,9 +164,8 @@ export class NodeDisk implements Disk {
 
   async space(path: string): Promise<DiskSpace> {
     const found = await settle<StatsFs>('inspect', path, (done) => statfs(path, done));
-    const unit =
-      this.#fragmentBytes.get(path) ?? (await findFragmentBytes(path, found, this.#platform));
-    this.#fragmentBytes.set(path, unit);
+    // The counts are in fragments, and on virtiofs `bsize` is 256 times larger. An early Node.js 26 may lack `frsize`.
+    const unit = found.frsize || found.bsize;
     return { freeBytes: found.bavail * unit, totalBytes: found.blocks * unit };
   }
 }

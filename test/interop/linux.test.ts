@@ -1,12 +1,11 @@
 /** Behavior that only the special files and the tools of Linux can show. The quick tier needs neither. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { reloadInput } from '../../cmd/process-io.ts';
 import { ClusterDirectory } from '../../cmd/up/cluster-directory.ts';
-import { findFragmentBytes } from '../../storage/disk/fragment-size.ts';
 import { NodeDisk } from '../../storage/disk/node-disk.ts';
 import { planNodes } from '../../tools/launcher/index.ts';
 
@@ -30,13 +29,6 @@ test('the error for a full disk has advice', async () => {
     /ENOSPC.* The disk is full: free some space, then start the node again\.$/,
   );
   await full.close();
-});
-
-test('stat gives the size of a fragment if the block size is suspiciously large', async () => {
-  const large = { bsize: 1024 * statfsSync(root).bsize };
-  expect(await findFragmentBytes(root, large, 'linux')).toBe(statfsSync(root).bsize);
-  expect(await findFragmentBytes(root, large, 'darwin')).toBe(large.bsize);
-  expect(await findFragmentBytes(`${root}/none`, large, 'linux')).toBe(large.bsize);
 });
 
 test('a reload does not wait for a pipe', async () => {

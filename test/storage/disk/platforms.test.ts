@@ -46,7 +46,7 @@ test.each([
   expect(fsync).toHaveBeenCalledTimes(count);
 });
 
-test('space is counted in fragments where the runtime reports their size', async () => {
+test('space is counted in fragments, not in blocks', async () => {
   const stats = { bsize: 1_048_576, frsize: 4096, blocks: 1000, bavail: 10 };
   spyOn('statfs').mockImplementation(((_: string, done: (...result: unknown[]) => void) =>
     done(null, stats)) as never);
