@@ -132,8 +132,8 @@ export class Connection {
   readonly #requestHeaders = new Map<string, Uint8Array>();
   readonly #calls = new InFlight<Call>();
   readonly #waiting: WaitingCall[] = [];
-  readonly #opened: Deferred;
-  readonly #closed: Deferred;
+  readonly #opened = defer();
+  readonly #closed = defer();
   #state: State = 'opening';
   #endReason = 'the connection was closed';
   #nextStreamId = 1;
@@ -194,8 +194,6 @@ export class Connection {
     this.#observer = options.observer;
     this.#creditAtBytes = Math.min(creditAtBytesMax, streamWindowBytes / 2);
     this.#endpoint = { host, port, ...(tls !== undefined && { tls }) };
-    this.#opened = new Deferred();
-    this.#closed = new Deferred();
     options.socket?.on('data', (bytes: Buffer) => this.#receive(bytes));
     this.#socket =
       options.socket ??
@@ -640,17 +638,9 @@ export class Connection {
   }
 }
 
-/** A deferred promise. An unawaited rejection is not reported as unhandled. */
-class Deferred {
-  readonly promise: Promise<void>;
-  resolve: () => void = () => undefined;
-  reject: (error: Error) => void = () => undefined;
-
-  constructor() {
-    this.promise = new Promise((resolve, reject) => {
-      this.resolve = resolve;
-      this.reject = reject;
-    });
-    this.promise.catch(() => undefined);
-  }
+/** A rejection that nobody awaits is not reported as unhandled. */
+function defer(): PromiseWithResolvers<void> {
+  const deferred = Promise.withResolvers<void>();
+  deferred.promise.catch(() => undefined);
+  return deferred;
 }

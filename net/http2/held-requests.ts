@@ -26,8 +26,7 @@ export class HeldRequests {
   }
 
   add(streamId: number, bytes: number, step: () => void): void {
-    const request = this.#requests.get(streamId) ?? { bytes: 0, steps: [] };
-    this.#requests.set(streamId, request);
+    const request = this.#requests.getOrInsertComputed(streamId, () => ({ bytes: 0, steps: [] }));
     request.steps.push(step);
     request.bytes += bytes + stepBytes;
     this.#bytes += bytes + stepBytes;

@@ -63,9 +63,9 @@ export class OwnerQuotas {
   #userShareOf(party: Party): Quota {
     const { database } = party;
     const whole = this.of({ database, user: undefined });
-    const users =
-      this.#usersLoads.get(whole) ?? this.#ledger.load({ usersOf: database }, whole.load);
-    this.#usersLoads.set(whole, users);
+    const users = this.#usersLoads.getOrInsertComputed(whole, () =>
+      this.#ledger.load({ usersOf: database }, whole.load),
+    );
     const load = this.#ledger.load(party, users);
     return quotaOf(this.#pool, load, (used, max) =>
       userShareBeside(whole.bounds[max] - whole.load[used] + users[used], users[used] - load[used]),

@@ -160,15 +160,12 @@ export class OutgoingSnapshots {
 
   #hold(source: SnapshotSource, peer: NodeId | 'unknown'): Hold {
     const now = this.#deps.clock.monotonic();
-    const open: Open = this.#open.get(source) ?? {
+    const open = this.#open.getOrInsertComputed(source, () => ({
       holds: new Map(),
       served: new Set(),
       openedAt: now,
-    };
-    const hold = open.holds.get(peer) ?? { users: 0, chunkCount: 0, progressAt: now, endsAt: now };
-    open.holds.set(peer, hold);
-    this.#open.set(source, open);
-    return hold;
+    }));
+    return open.holds.getOrInsert(peer, { users: 0, chunkCount: 0, progressAt: now, endsAt: now });
   }
 
   #onInstalled(source: SnapshotSource, peer: NodeId): void {

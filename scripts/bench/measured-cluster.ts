@@ -216,15 +216,11 @@ export class MeasuredCluster extends BenchCluster {
   async #loadThroughClient(load: Load, route: Route): Promise<LoadResult> {
     const { keys } = this.#options;
     const { workload } = load;
-    const kv = await openKv({ endpoints: this.endpoints });
-    try {
-      if (workload === 'watch') return await this.#writeWatched(load, route, clientWatches(kv));
-      if (workload === 'dequeue')
-        return await this.#dequeue(load, route, (count) => runClientConsumers(load, kv, count));
-      return await callInTurn(load, callOf(basicOf(workload), { keys, valueBytes }, kv));
-    } finally {
-      kv.close();
-    }
+    await using kv = await openKv({ endpoints: this.endpoints });
+    if (workload === 'watch') return await this.#writeWatched(load, route, clientWatches(kv));
+    if (workload === 'dequeue')
+      return await this.#dequeue(load, route, (count) => runClientConsumers(load, kv, count));
+    return await callInTurn(load, callOf(basicOf(workload), { keys, valueBytes }, kv));
   }
 
   async #loadOverConnect(load: Load, route: Route): Promise<LoadResult> {

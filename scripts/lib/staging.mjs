@@ -1,17 +1,15 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 /** Runs a command's work with a temporary folder, and prints a failure without its stack. */
 export async function withStaging(work) {
-  const staging = mkdtempSync(join(tmpdir(), 'kvorum-staging-'));
+  using staging = mkdtempDisposableSync(join(tmpdir(), 'kvorum-staging-'));
   try {
-    await work(staging);
+    await work(staging.path);
   } catch (error) {
     console.error(`error: ${error.message}`);
     process.exitCode = 1;
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
   }
 }
 

@@ -74,10 +74,9 @@ export class DiskSpeeds {
     const { heartbeatMs, electionTimeoutMs } = this.#shared.config;
     const slow = this.#findSlow(now);
     for (const id of slow) {
-      const suspicion = this.#suspects.get(id) ?? { ms: 0, intervals: 0 };
+      const suspicion = this.#suspects.getOrInsert(id, { ms: 0, intervals: 0 });
       suspicion.ms = Math.min(suspicion.ms + heartbeatMs, proof.timeouts * electionTimeoutMs);
       if (index > this.#lastIndex) suspicion.intervals += 1;
-      this.#suspects.set(id, suspicion);
     }
     for (const [id, suspicion] of this.#suspects) {
       if (!slow.includes(id)) suspicion.ms -= 2 * heartbeatMs;

@@ -28,17 +28,13 @@ export async function runClientConsumers(
   kv: Kv,
   onHandled: () => void,
 ): Promise<LoadResult> {
-  const queue = kv.queue({ topic, concurrency: load.concurrency });
+  await using queue = kv.queue({ topic, concurrency: load.concurrency });
   const handle = async (): Promise<void> => {
     const message = await queue.receive({ timeoutMs: load.warmupMs + load.durationMs });
     onHandled();
     if (!(await message.accept())) throw new Error('a message was not acknowledged');
   };
-  try {
-    return await callInTurn(load, handle);
-  } finally {
-    await queue.close();
-  }
+  return await callInTurn(load, handle);
 }
 
 /** Opens watches on the node that the client chooses. */
