@@ -1,14 +1,11 @@
-/** An HTTP agent that honours the proxy variables. Import this file lazily. */
+/** The HTTP agents of Node.js, set up from the proxy variables. Import this file lazily. */
 import http from 'node:http';
 import https from 'node:https';
-import { connect, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
-import { Agent, type AgentConnectOpts } from 'agent-base';
-import { HttpProxyAgent } from 'http-proxy-agent';
-import { HttpsProxyAgent } from 'https-proxy-agent';
-import { reasonOf } from '../../base/errors.ts';
+import { isIP } from 'node:net';
+import { codeOf, reasonOf } from '../../base/errors.ts';
 import { toObject } from '../../base/realms.ts';
-import { findProxy, namesProxy, type Environment, type Proxy } from './variables.ts';
+import { namesProxy, readExceptions, readProxy } from './variables.ts';
+import type { Environment, Proxy, Scheme } from './variables.ts';
 
 export { namesProxy };
 
@@ -19,34 +16,20 @@ type Options = Pick<https.AgentOptions, 'ca' | 'keepAlive'>;
 const tunnelMsMax = 8000;
 
 /** Connects directly or through a proxy, as the variables say for each request's host. */
-export class EnvironmentAgent extends Agent {
+export class EnvironmentAgent {
+  readonly http: http.Agent;
+  readonly https: http.Agent;
   readonly #environment: Environment;
-  readonly #options: Options;
-  readonly #byScheme: { http?: Agent; https?: Agent } = {};
 
   constructor(environment: Environment, options: Options) {
-    super(options);
+    this.http = createAgent('http', environment, options);
+    this.https = createAgent('https', environment, options);
     this.#environment = environment;
-    this.#options = options;
   }
 
-  connect(_: http.ClientRequest, target: AgentConnectOpts): Socket | Agent {
-    const scheme = target.secureEndpoint ? 'https' : 'http';
-    const proxy = findProxy(
-      scheme,
-      { host: target.host ?? '', port: target.port },
-      this.#environment,
-    );
-    if (proxy === undefined) return target.secureEndpoint ? connectTls(target) : connect(target);
-    return (this.#byScheme[scheme] ??= createProxyAgent(scheme, proxy, this.#options));
-  }
-
-  /** Throws if the variable that applies is invalid. */
-  hasProxyFor({ protocol, hostname, port }: URL): boolean {
-    const [scheme, usualPort] =
-      protocol === 'https:' ? (['https', 443] as const) : (['http', 80] as const);
-    const target = { host: hostname.replaceAll(/^\[|\]$/g, ''), port: Number(port || usualPort) };
-    return findProxy(scheme, target, this.#environment) !== undefined;
+  /** Ignores NO_PROXY. Throws if the variable of the URL's scheme is invalid. */
+  hasProxyFor({ protocol }: URL): boolean {
+    return readProxy(protocol === 'https:' ? 'https' : 'http', this.#environment) !== undefined;
   }
 
   /** Resolves when the head of the response has arrived. Follows no redirect. */
@@ -59,43 +42,71 @@ export class EnvironmentAgent extends Agent {
     return await new Promise((resolve, reject) => {
       // A request that has no socket yet reports an abort only once it gets one.
       signal.addEventListener('abort', () => reject(new Error(reasonOf(signal.reason))));
+      const agent = url.protocol === 'https:' ? this.https : this.http;
       (url.protocol === 'https:' ? https : http)
-        .request(url, { ...options, agent: this }, resolve)
+        .request(url, { ...options, agent }, resolve)
         .on('error', reject)
         .end(body);
     });
   }
 
-  override destroy(): void {
-    super.destroy();
-    for (const agent of Object.values(this.#byScheme)) agent.destroy();
+  destroy(): void {
+    this.http.destroy();
+    this.https.destroy();
   }
 }
 
-function createProxyAgent(scheme: 'http' | 'https', { url, name }: Proxy, options: Options): Agent {
-  // Proxies commonly allow tunnels only to port 443, so a clear request goes to the proxy with its whole URL.
-  // The library puts that URL into a finished request only for a new connection.
-  const agent: Agent =
-    scheme === 'http'
-      ? new HttpProxyAgent(url.href, { ...options, keepAlive: false })
-      : new HttpsProxyAgent(url.href, { ...options, timeout: tunnelMsMax });
-  const connectThrough = agent.connect.bind(agent);
-  agent.connect = async (request, target) => {
-    let status = 200;
-    request.once('proxyConnect', (response: { readonly statusCode?: number }) => {
-      status = response.statusCode ?? 200;
-    });
-    const socket = await Promise.resolve(connectThrough(request, target)).catch((error: Error) => {
-      // A host with several addresses fails with one error for each. The error's code decides about a retry.
-      error.message = `${name}: ${reasonOf(error instanceof AggregateError ? error.errors[0] : error)}`;
+function createAgent(scheme: Scheme, environment: Environment, options: Options): http.Agent {
+  const Agent = scheme === 'https' ? https.Agent : http.Agent;
+  try {
+    const proxy = readProxy(scheme, environment);
+    if (proxy === undefined) return new Agent(options);
+    const proxyEnv = { [`${scheme}_proxy`]: proxy.url.href, no_proxy: readExceptions(environment) };
+    const agent = new Agent({ ...options, proxyEnv });
+    if (proxy.url.protocol === 'https:') setProxyTls(agent, proxy, options);
+    if (scheme === 'https') explainTunnels(agent, proxy);
+    return agent;
+  } catch (error) {
+    // An invalid HTTP_PROXY must not fail a program that uses only https://.
+    const createConnection = (): never => {
       throw error;
+    };
+    return Object.assign(new Agent(), { createConnection });
+  }
+}
+
+/**
+ * Node.js has no option for the TLS connection to the proxy, so this sets a private field. If a release renames the
+ * field, a proxy with a private CA is refused.
+ */
+function setProxyTls(agent: http.Agent, { url }: Proxy, { ca }: Options): void {
+  const key = Object.getOwnPropertySymbols(agent).find((it) => it.description === 'kProxyConfig');
+  const config = toObject(key && Reflect.get(agent, key));
+  const isName = !url.hostname.startsWith('[') && isIP(url.hostname) === 0;
+  const connection = toObject(Reflect.get(config, 'proxyConnectionOptions'));
+  Object.assign(connection, { ca }, isName && { servername: url.hostname });
+}
+
+/** Names the proxy in a tunnel's errors. The messages of Node.js have the proxy's URL, in some releases with the password. */
+function explainTunnels(agent: http.Agent, { name }: Proxy): void {
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (target, done) =>
+    connect({ ...target, timeout: tunnelMsMax }, (error, socket) => {
+      if (!error) return done?.(null, socket);
+      // Node.js leaves the connection open after a refusal.
+      socket.destroy();
+      const status: unknown = Reflect.get(error, 'statusCode');
+      const advice = status === 407 ? '; check its user and password' : '';
+      // A host with several addresses fails with one error for each.
+      const reason = reasonOf(error instanceof AggregateError ? error.errors[0] : error);
+      const message =
+        typeof status === 'number'
+          ? `${name} refused a tunnel to ${target.host} with status ${status}${advice}`
+          : `through ${name}: ${reason}`;
+      // The code decides about a retry, but Node.js would emit an error with its own code twice.
+      const code = codeOf(error) === 'ERR_PROXY_TUNNEL' ? undefined : codeOf(error);
+      return done?.(Object.assign(new Error(message), { code }), socket);
     });
-    if (status === 200) return socket;
-    // The library would pass the refusal on as the server's response, where 404 means that an object is missing.
-    const advice = status === 407 ? '; check its user and password' : '';
-    throw new Error(`${name} refused a tunnel to ${target.host} with status ${status}${advice}`);
-  };
-  return agent;
 }
 
 /** Sends a GET and follows no redirect. Only `https://` goes through a proxy, which could alter clear text. */

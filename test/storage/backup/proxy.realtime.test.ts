@@ -6,10 +6,11 @@ import https from 'node:https';
 import { connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { findProxy } from '../../../net/proxy/variables.ts';
+import { EnvironmentAgent } from '../../../net/proxy/index.ts';
 import { fetchKeySet } from '../../../rpc/index.ts';
 import { openStore } from '../../../storage/backup/stores/location.ts';
 import { program } from '../../support/cluster/cluster-process.ts';
@@ -123,6 +124,22 @@ test("a proxy's 404 is not taken for a missing object, and a tunnel is reused", 
   await expect(copy(store.url, { HTTPS_PROXY: url })).rejects.toThrow(/refused a tunnel.*404/);
 });
 
+test('a refused tunnel is closed, even if the proxy keeps it open', async () => {
+  const { server, url } = await listen('http', () => undefined);
+  const refused = copy('https://127.0.0.1:1', { HTTPS_PROXY: url }).catch(String);
+  const [, socket] = await once(server, 'connect');
+  socket.resume().write('HTTP/1.1 403 No\r\n\r\n');
+  await once(socket, 'end');
+  socket.destroy();
+  expect(await refused).toContain('status 403');
+});
+
+test("an invalid variable does not fail the other scheme's requests", async () => {
+  expect(await copy((await startStore('https')).url, { HTTP_PROXY: 'socks5://127.0.0.1' })).toBe(
+    true,
+  );
+});
+
 test('AWS_CA_BUNDLE applies to a large upload without a proxy', async () => {
   expect(await copy((await startStore('https')).url, {})).toBe(true);
 });
@@ -142,8 +159,9 @@ test.each(['http', 'https'])(
     const { server, port } = await listen('http', () => undefined);
     await once(server.close(), 'close');
     const [name, endpoint] = [`${scheme.toUpperCase()}_PROXY`, `${scheme}://127.0.0.1:${port}`];
+    const through = scheme === 'https' ? `through the proxy 127.0.0.1:${port} of ${name}: ` : '';
     await expect(copy(endpoint, { [name]: `ada:secret@127.0.0.1:${port}` })).rejects.toThrow(
-      `cannot write s3://bucket/x: the proxy 127.0.0.1:${port} of ${name}: connect ECONNREFUSED`,
+      `cannot write s3://bucket/x: ${through}connect ECONNREFUSED 127.0.0.1:${port}`,
     );
     for (const wrong of [
       'socks5://ada:secret@127.0.0.1',
@@ -169,10 +187,18 @@ test.each([
   ['10.0.0.0/8', '10.1.2.3', true],
   ['10.0.0.0/16,10.0.0.0/99,::/0', '10.1.2.3', false],
   ['[fd00:0::1]:443', 'fd00::1', true],
-  ['fd00::/8', 'fd00::1', true],
-])('NO_PROXY=%s covers %s: %s', (NO_PROXY, host, isCovered) => {
-  const proxy = findProxy('https', { host, port: 443 }, { HTTPS_PROXY: 'proxy.example', NO_PROXY });
-  expect(proxy === undefined).toBe(isCovered);
+  ['10.9.9.9/8', '10.0.0.0', true],
+  ['192.168.0.0/23', '192.168.1.255', true],
+  ['192.168.0.0/23', '192.168.2.0', false],
+  ['0.0.0.0/0', '255.0.0.1', true],
+  ['fd00::1', 'fd00::1', true],
+])('NO_PROXY=%s covers %s: %s', async (NO_PROXY, host, isCovered) => {
+  const { http: agent } = new EnvironmentAgent({ HTTP_PROXY: 'proxy.example', NO_PROXY }, {});
+  // The request opens no connection. A request for a proxy has the whole URL as its path.
+  agent.createConnection = () => new PassThrough();
+  const request = http.request({ host, port: 443, agent });
+  await once(request.destroy(), 'error');
+  expect(request.path === '/').toBe(isCovered);
 });
 
 test("the credentials of a machine's role are not fetched through the proxy", async () => {
