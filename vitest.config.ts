@@ -94,7 +94,7 @@ const projects = [
   { ...oneAtATime, name: 'long', include: [suffixed('long')] },
   // The Dockerfile compiles Kvorum itself.
   { ...oneAtATime, name: 'image', include: [image], globalSetup: [] },
-  // These need Wine and QEMU, which `.ci/run platforms` prepares.
+  // These need QEMU, which `.ci/run platforms` prepares.
   { ...oneAtATime, name: 'platforms', include: [platforms], testTimeout: 900_000 },
   // These need debootstrap, which `.ci/run hosts` installs.
   {

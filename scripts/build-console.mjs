@@ -1,5 +1,5 @@
 // Bundles the console's browser code into dist/tools/console/public, with the licenses of the libraries in it.
-import { copyFileSync, readdirSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { writeLicenses } from './lib/licenses.mjs';
@@ -21,7 +21,5 @@ const { metafile } = await build({
   metafile: true,
   logLevel: 'warning',
 });
-// On Windows, a recursive cpSync crashes Node.js 22 in a folder whose name is not ASCII.
-for (const name of readdirSync(join(source, 'public')))
-  copyFileSync(join(source, 'public', name), join(outdir, name));
+await cp(join(source, 'public'), outdir, { recursive: true });
 writeLicenses(metafile, { workingDirectory: root, outdir });

@@ -17,8 +17,6 @@ export type Reader = {
   readonly up: { readonly output: string; press(key: string): void };
   /** Runs a command in the second terminal. `output` has both streams. */
   readonly run: (command: string) => { readonly status: number | null; readonly output: string };
-  /** Removes what may differ on this system, from the page and from the output. */
-  readonly adapt?: (text: string) => string;
 };
 
 export const page = readFileSync(join(root, 'docs/guide/tutorial.md'), 'utf8');
@@ -43,7 +41,7 @@ export function mask(output: string): string {
     .replaceAll(/\b[\da-f]{20}\b/g, '<versionstamp>')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>')
     .replaceAll(/[\d.]+ (?:m?s|[KM]iB)\b/g, '<amount>')
-    .replaceAll(/(?<= to )(?:[A-Z]:)?\/.+(?=\/kvorum-data)/g, '<folder>')
+    .replaceAll(/(?<= to )\/.+(?=\/kvorum-data)/g, '<folder>')
     .replaceAll(/(?<=^n\d .*:)\d+$/gm, '<port>')
     .replaceAll(/\bn[123]\b/g, '<node>')
     .replaceAll('disk slow', 'ok')
@@ -77,9 +75,9 @@ function outputOf(reader: Reader, command: string): string {
 
 /** Returns the output. */
 export async function follow(reader: Reader, { command, key, shown }: Step): Promise<string> {
-  const { up, adapt = (text) => text } = reader;
+  const { up } = reader;
   const compare = (printed: string): string => {
-    expect(mask(adapt(printed)), `${command}\n${printed}`).toBe(mask(adapt(shown)));
+    expect(mask(printed), `${command}\n${printed}`).toBe(mask(shown));
     return printed;
   };
   if (key !== undefined || command === 'npx kvorum up') {
