@@ -90,9 +90,6 @@ const webManifest = {
   license,
   type: 'module',
   types: exports['./web'].types,
-  typesVersions: {
-    '*': Object.fromEntries(subpaths.map(([name, { types }]) => [name.slice(2), [types]])),
-  },
   exports: {
     '.': exports['./web'],
     ...Object.fromEntries(subpaths),
@@ -116,7 +113,7 @@ const listed = new Set([...folders, ...outside]);
 const linesByFolder = new Map();
 for (const path of listed) {
   const { dir, base } = posix.parse(path);
-  linesByFolder.set(dir, [...(linesByFolder.get(dir) ?? ['/*']), `!/${base}`]);
+  linesByFolder.getOrInsert(dir, ['/*']).push(`!/${base}`);
   if (dir !== '') listed.add(dir);
 }
 for (const [folder, lines] of linesByFolder) write(join(folder, '.npmignore'), ...lines);

@@ -46,7 +46,7 @@ export async function buildArchive(runtime, { tarball, staging, out }) {
   const folder = join(staging, name);
   mkdirSync(folder);
   extractSync({ file: tarball, cwd: folder, strip: 1, strict: true });
-  await assemble(folder, runtime, staging);
+  await assemble(folder, runtime);
 
   const file = join(out, `${name}.tar.gz`);
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -66,13 +66,13 @@ export function checksumLine(file) {
   return `${createHash('sha256').update(readFileSync(file)).digest('hex')}  ${basename(file)}\n`;
 }
 
-async function assemble(folder, runtime, staging) {
+async function assemble(folder, runtime) {
   const { version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const licenses = [
     `kvorum ${version} (${license}): LICENSE`,
     'bundled packages: dist/bundle/licenses.txt, dist/web/licenses.txt, dist/tools/console/public/licenses.txt',
     ...(await copyRuntime(runtime, folder)),
-    ...(await copyDependencies(root, folder, { arch: runtime.arch, staging })),
+    ...(await copyDependencies(root, folder, runtime.arch)),
   ];
   writeFileSync(join(folder, 'LICENSES.txt'), `${licenses.join('\n')}\n`);
   writeFileSync(join(folder, 'bin/kvorum'), launcher, { mode: 0o755 });

@@ -132,7 +132,6 @@ export async function buildClientPackage() {
 
 function describe() {
   const { version, license, type, main, types, engines, exports } = manifest;
-  const { web: _, 'web/lazy': _lazy, ...typePaths } = manifest.typesVersions['*'];
   const peerDependencies = { ...manifest.peerDependencies, 'classic-level': '*' };
   const names = [...entries.map(({ name }) => name), './package.json'];
   return {
@@ -143,7 +142,6 @@ function describe() {
     type,
     main,
     types,
-    typesVersions: { '*': typePaths },
     exports: Object.fromEntries(names.map((name) => [name, exports[name]])),
     files: ['dist'],
     peerDependencies,

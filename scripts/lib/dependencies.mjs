@@ -1,25 +1,19 @@
 // Copies the production dependencies out of node_modules, so that an archive has the versions that were tested.
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { basename, join, posix, relative, sep } from 'node:path';
-import { extractSync } from 'tar';
-import { pack } from './npm.mjs';
 
 const withSlashes = (path) => path.replaceAll(sep, '/');
 
-/** Copies those for Linux on `arch`. Returns a line for the list of licenses for each package. */
-export async function copyDependencies(root, target, { arch, staging }) {
+/** Keeps only the binaries for Linux on `arch`. Returns a line for the list of licenses for each package. */
+export async function copyDependencies(root, target, arch) {
   const { packages } = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));
   const unused = new RegExp(`^node_modules$|^prebuilds/(?!linux-${arch})|\\.d\\.[cm]?ts$|\\.map$`);
   const lines = [];
   for (const path of productionPaths(packages)) {
-    const locked = { ...packages[path], name: path.split('node_modules/').at(-1) };
-    const { name, version, license, optional, os = ['linux'], cpu = [arch] } = locked;
-    if (!os.includes('linux') || !cpu.includes(arch) || name.includes('-musl')) continue;
-    // npm installs only the binaries for the builder's own platform.
-    const source =
-      optional && !existsSync(join(root, path)) ? download(locked, staging) : join(root, path);
+    const { version, license } = packages[path];
+    const name = path.split('node_modules/').at(-1);
+    const source = join(root, path);
     if (versionIn(source) !== version)
       throw new Error(`${path} is not at its locked version ${version}; run npm ci`);
     const filter = (file) => !unused.test(withSlashes(relative(source, file)));
@@ -27,17 +21,6 @@ export async function copyDependencies(root, target, { arch, staging }) {
     lines.push(`${name} ${version} (${license}): ${licensesOf(target, path, license).join(', ')}`);
   }
   return lines;
-}
-
-/** Returns the folder of the unpacked package. */
-function download({ name, version, integrity }, staging) {
-  const file = pack(`${name}@${version}`, staging);
-  if (`sha512-${createHash('sha512').update(readFileSync(file)).digest('base64')}` !== integrity)
-    throw new Error(`the registry's ${name}@${version} differs from that of package-lock.json`);
-  const cwd = `${file}.unpacked`;
-  mkdirSync(cwd, { recursive: true });
-  extractSync({ file, cwd, strip: 1, strict: true });
-  return cwd;
 }
 
 /** The lock file's `dev` is not enough: an optional peer, such as the compiler, counts as production there. */
@@ -68,6 +51,5 @@ function licensesOf(target, path, license) {
   if (files.length > 0) return files.toSorted().map((file) => `${path}/${withSlashes(file)}`);
   // These are published without a text. Kvorum's own license is the same Apache License.
   if (license === 'Apache-2.0') return ['LICENSE'];
-  if (path.includes('@libsql/')) return ['node_modules/libsql/LICENSE'];
   throw new Error(`${path} has no license file; name its text in ${import.meta.filename}`);
 }

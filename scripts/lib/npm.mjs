@@ -13,8 +13,8 @@ export function npm(args, stdio = 'pipe') {
   return execFileSync(command, [...first, ...args], options);
 }
 
-/** Packs a built folder or a package of the registry into `folder`. Returns the tarball's path. */
+/** Packs a built folder into `folder`. Returns the tarball's path. */
 export function pack(source, folder) {
-  const flags = ['--loglevel=error', '--ignore-scripts', '--prefer-offline'];
+  const flags = ['--loglevel=error', '--ignore-scripts'];
   return join(folder, npm(['pack', source, ...flags, '--pack-destination', folder]).trim());
 }

@@ -27,7 +27,6 @@ const mainClients = ['kvorum', 'kvorum-client'];
 const portable = JSON.stringify(entryPoints.filter((name) => !needsDeno.includes(name)));
 
 beforeAll(async () => {
-  // The checkout's compiler no longer has the resolution node10.
   await project.install(
     'kvorum-web',
     'kvorum-client',
@@ -140,13 +139,6 @@ describe('types', () => {
     const errors = await compile(files, { module: 'node16', skipLibCheck: false });
     // The declarations of unstorage import the packages of all its drivers.
     expect(errors.filter((error) => !error.includes('/unstorage/drivers/'))).toEqual(onlyMistake);
-  });
-
-  test('CommonJS compiles with node10', async () => {
-    const options = { module: 'commonjs', moduleResolution: 'node10', esModuleInterop: true };
-    expect(await compile({ 'old.ts': commonJs }, options, compilerOf('typescript'))).toEqual(
-      onlyMistake,
-    );
   });
 });
 
