@@ -1,4 +1,5 @@
 /** Measures, wraps, shortens and colors text for a terminal. */
+import { styleText } from 'node:util';
 
 export type Terminal = {
   readonly color: boolean;
@@ -6,15 +7,14 @@ export type Terminal = {
   readonly columns?: number | undefined;
 };
 
-const colorCodes = { red: 31, green: 32, yellow: 33, cyan: 36 } as const;
-export type Color = keyof typeof colorCodes;
+export type Color = 'red' | 'green' | 'yellow' | 'cyan';
 
-export function paint(text: string, name: Color | undefined, { color }: Terminal): string {
-  return color && name !== undefined ? `\u001B[${colorCodes[name]}m${text}\u001B[39m` : text;
+export function paint(text: string, name: Color | 'bold' | undefined, { color }: Terminal): string {
+  return color && name !== undefined ? styleText(name, text, { validateStream: false }) : text;
 }
 
-export function bold(text: string, { color }: Terminal): string {
-  return color ? `\u001B[1m${text}\u001B[22m` : text;
+export function bold(text: string, terminal: Terminal): string {
+  return paint(text, 'bold', terminal);
 }
 
 /** East Asian characters and emoji, which take two terminal cells. */

@@ -200,11 +200,10 @@ const packages: Readonly<Record<string, Allowed>> = {
   'storage/engine': ['classic-level'],
   'storage/kv': ['croner'],
   'storage/backup': ['@aws-sdk/client-s3', 'age-encryption'],
-  net: ['agent-base', 'http-proxy-agent', 'https-proxy-agent'],
   rpc: ['@grpc/grpc-js'],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
-  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'csv-stringify', 'libsql'],
+  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'csv-stringify'],
   'tools/console/server': ['@hono/node-server', 'hono', 'valibot'],
   'tools/console/ui': [
     '@tanstack/react-query',
@@ -246,7 +245,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'raft/core': [],
   raft: [],
   storage: ['zlib'],
-  'storage/disk': ['child_process', 'fs', 'net', 'path'],
+  'storage/disk': ['fs', 'net', 'path'],
   'storage/wal': ['zlib'],
   'storage/engine': ['zlib'],
   // crypto only to hash: applying must be deterministic.

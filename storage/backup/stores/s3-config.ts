@@ -54,9 +54,9 @@ export async function configOf(
     requestHandler: {
       connectionTimeout: connectMs,
       socketTimeout: silenceMs,
-      ...(agent && { httpAgent: agent, httpsAgent: agent }),
+      ...(agent && { httpAgent: agent.http, httpsAgent: agent.https }),
     },
-    // This header fixes a request's first line before an agent can address the request to a proxy.
+    // Some proxies refuse this header, or do not pass on the response 100.
     ...(agent && { expectContinueHeader: false }),
   };
 }
