@@ -1,11 +1,9 @@
 /** What an operator does to get data back, on one cluster. The tests build on each other. */
-import { execFile } from 'node:child_process';
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openKv } from '../../client/index.ts';
-import { program, TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { runKvorum, tryKvorum } from '../support/cluster/command.ts';
 
 const blob = Buffer.alloc(2_500_000, 'blob');
@@ -30,6 +28,7 @@ beforeAll(async () => {
   await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });
   await kv.set(['orders', 1], 'paid', { expireIn: 3_600_000 });
   await kv.set(['orders', 2], 'open');
+  await kv.set(['orders', 3], 3);
   await kv.setBlob(['orders', 'scan'], blob);
   for (const value of [1, 2]) await kvorum(`queue send ${value} --db shop --ordering-key a`);
   await kvorum('queue send 3 --db shop --topic mail --delay 1h');
@@ -37,29 +36,6 @@ beforeAll(async () => {
   await startBackup();
 });
 afterAll(async () => await cluster.close());
-
-test('a deleted prefix comes back, and later writes stay', async () => {
-  await kvorum('kv set orders/#3 3 --db shop');
-  const at = new Date().toISOString();
-  await kvorum('kv delete --prefix orders/ --db shop --yes');
-  await kvorum('kv set orders/#2 "later" --db shop');
-  const restore = `backup restore --db shop --at ${at} --as rescue`;
-  await waitFor('the backup', async () => {
-    const { code, stdout } = await tryKvorum(`${restore} --dry-run`.split(' '), env);
-    return code === 0 && stdout.includes('at or before') ? true : undefined;
-  });
-  expect((await kvorum(restore)).stdout).toContain('with 3 queued messages and 1 schedule');
-  const pipe = `"$0" "$1" export - --db rescue --prefix orders/ | "$0" "$1" import - --db shop --if-exists skip`;
-  const { stdout } = await promisify(execFile)('/bin/sh', ['-c', pipe, process.execPath, program], {
-    env,
-  });
-  expect(stdout).toBe('imported 3 entries; 1 skipped because the key exists\n');
-  await kvorum('db drop rescue --yes');
-  await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });
-  const found = await kv.getMany([1, 2, 3].map((id) => ['orders', id]));
-  expect(found.map(({ value }) => value)).toEqual(['paid', 'later', 3]);
-  expect(blob.equals((await kv.getBlob(['orders', 'scan'])).value)).toBe(true);
-});
 
 test('stop ships the last commit, and a copy without queues has only entries', async () => {
   await using kv = await openKv({ endpoints: endpointsOf(cluster), database: 'shop' });

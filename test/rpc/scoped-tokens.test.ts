@@ -472,7 +472,7 @@ describe('expiry', () => {
     const streams = [
       await call('brief', kvMethods.Watch, { keys: [own] }),
       await call('brief', kvMethods.Changes, { prefix: key('users') }),
-      await call('brief', queueMethods.Listen, { subscribe: { prefetch: 1 } } as never),
+      await call('brief', queueMethods.Listen, { subscribe: {} } as never),
     ];
     const connect = collect(
       await open('brief', 'POST', '/v2/watch', encodeWatch({ keys: [{ key: own }] })),
@@ -497,7 +497,7 @@ describe('expiry', () => {
 
 test('a poll that waits delivers nothing once its token is revoked', async () => {
   const { call, write } = await setUp();
-  const poll = await call('whole', queueMethods.Poll, { subscribe: { prefetch: 1 } });
+  const poll = await call('whole', queueMethods.Poll, { subscribe: {} });
   expect(poll.code).toBeUndefined();
   await write({ kind: 'revokeToken', id: tokenIdOf(1) });
   await call('brief', kvMethods.Atomic, { enqueues: [{ payload: own }] });

@@ -79,7 +79,9 @@ test('a deleted prefix comes back, and later writes stay', async () => {
   const later = await readData(node);
   await waitForBackup(node);
   await drill('backup.md#undo-the-deletion-of-a-prefix', async (run) => {
-    await run(node, { 's3://backups/kv': backups, '14:03': at });
+    const output = await run(node, { 's3://backups/kv': backups, '14:03': at });
+    expect(output).toMatch(/queued messages? and \d+ schedule/);
+    expect(output).toContain('imported 2 entries; 1 skipped because the key exists');
     const first = await kv.get(['orders', 1], { withExpiry: true });
     expect(first).toMatchObject({ value: 'paid', expireAt });
     expect(invoice.equals((await kv.getBlob(['orders', 3])).value ?? Buffer.alloc(0))).toBe(true);

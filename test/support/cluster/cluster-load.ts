@@ -35,7 +35,7 @@ export class RecordedLoad extends KeySpace {
   constructor({ nodes, clients, space, seed, via }: LoadOptions) {
     const connections = via ?? nodes.map(({ client }) => unaryStore(client));
     const stores = connections.map((store) => new TimedStore(store, 'grpc', observer));
-    super({ name: space, clients, stores, nodes: [], seed, now: observer.now, pauseMs: 3 });
+    super({ name: space, clients, stores, nodes: [], seed, now: observer.now });
     this.#nodes = nodes;
   }
 
