@@ -1,12 +1,13 @@
 /** Connects a node to the other Raft groups of its cluster. */
-import { firstClusterVersion } from '../api/model/index.ts';
+import { findOldRelease, oldestClusterVersion } from '../api/model/index.ts';
 import { ignoreFailure } from '../base/errors.ts';
-import { GroupCaller, withStreamTimeouts } from '../rpc/index.ts';
+import { GroupCaller, withStreamTimeouts, type LocalCluster } from '../rpc/index.ts';
 import { groupDefaults, Groups, type ContinuousBackup } from '../service/index.ts';
-import type { UsageMeter } from '../storage/index.ts';
+import type { groupWire, UsageMeter } from '../storage/index.ts';
 import { healthLimitsOf } from './health/limits.ts';
 import { quorumHealthOf } from './health/quorum-health.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
+import { hasRisen } from './rise.ts';
 
 /** The membership, and the first leader's empty entry. */
 const bootstrapEntryCount = 2;
@@ -23,7 +24,7 @@ export async function findVersionCeiling(
     return ceiling.version;
   const deadline = context.deadlineIn(replayMsMax);
   const isApplied = await gateway.whenApplied(lastIndex, { deadline }).catch(ignoreFailure);
-  return isApplied === true ? ceiling.version : firstClusterVersion;
+  return isApplied === true ? ceiling.version : oldestClusterVersion;
 }
 
 export function startGroups(
@@ -38,10 +39,12 @@ export function startGroups(
   const caller = new GroupCaller(
     clock,
     withStreamTimeouts(dialer.dialPeer, self.electionTimeoutMs, clock),
+    parts.hello,
   );
   const groups = new Groups(
     {
       ...parts,
+      node: parts.heldNode,
       name: settings.name,
       clusterId: self.clusterId,
       limits: { ...groupDefaults, ...settings.limits?.groups },
@@ -67,7 +70,10 @@ export function startGroups(
         return { isTight: pressure !== 'none', ...sizes };
       },
     },
-    caller.call,
+    async (...call) =>
+      hasRisen(stores.stateMachine)
+        ? await caller.call(...call)
+        : { wasSent: false, reason: 'this node is still starting' },
   );
   opened.add(async () => {
     const stopped = groups.stop();
@@ -77,4 +83,44 @@ export function startGroups(
   // A node without a leader applies nothing, and must still learn that its group was replaced.
   groups.onApplied();
   return groups;
+}
+
+/** Serves calls between groups once this node has risen, unless the calling group runs too old a release. */
+export function admitGroupCalls(
+  groups: Groups,
+  { self, stores, hello }: CoreParts,
+): NonNullable<LocalCluster['serveGroupCall']> {
+  /** By cluster id. A refusal is not kept, because the group may be upgraded. */
+  const checks = new Map<string, Promise<string | undefined>>();
+  const findOldCaller = async (request: groupWire.GroupRequest): Promise<string | undefined> => {
+    const { from, caller, enlist, first, latestClusterVersion } = request;
+    if (latestClusterVersion !== undefined || from === self.clusterId) return undefined;
+    if (enlist !== undefined) return findOldRelease('the first group', first?.clusterVersion ?? 0);
+    const { groups: listed } = groups.context.directory;
+    const group = caller ?? listed.values().find(({ clusterId }) => clusterId === from);
+    if (group === undefined) return undefined;
+    // Nodes of 0.6.0 do not state their release in a call.
+    if (!checks.has(from)) checks.set(from, checkRelease(group, hello));
+    const problem = await checks.get(from);
+    if (problem !== undefined) checks.delete(from);
+    return problem;
+  };
+  return async (request) => {
+    const errorMessage = hasRisen(stores.stateMachine)
+      ? await findOldCaller(request)
+      : 'its nodes are still starting';
+    return errorMessage === undefined
+      ? await groups.serve(request)
+      : { redirect: '', errorMessage };
+  };
+}
+
+/** Returns why the group is refused, by the first of its nodes that responds. */
+async function checkRelease(
+  { name, members }: groupWire.Group,
+  hello: CoreParts['hello'],
+): Promise<string | undefined> {
+  const infos = members.map(async ({ peerAddress }) => await hello(peerAddress));
+  const info = await Promise.any(infos).catch(() => undefined);
+  return info && findOldRelease(`group ${name}`, info.maxClusterVersion);
 }

@@ -38,10 +38,11 @@ export function startLeaderJobs(
   ceiling: () => Promise<number>,
 ): LeaderJobs {
   const { dataDir, clock, logger, opened, onFatal } = ports;
-  const { self, node, stores, gateway, runs } = parts;
+  const { self, heldNode: node, stores, gateway, runs } = parts;
   const deps = { ...parts, ...self, clock, logger, onFatal, node: () => node };
   const versions = new VersionKeeper({
     ...deps,
+    node: () => parts.node,
     ceiling,
     random: ports.random,
     current: parts.clusterVersion,

@@ -8,6 +8,7 @@ import type { CompactionPort, ContinuousBackup, ScrubPort } from '../service/ind
 import type { NodeHealth, NodeStatus } from '../api/index.ts';
 import { RequestMeter, type LocalCluster, type Relay } from '../rpc/index.ts';
 import type { UsageMeter } from '../storage/index.ts';
+import { admitGroupCalls } from './groups.ts';
 import type { LeaderJobs } from './leader-jobs.ts';
 import { logClock, tokenTime } from './log-clock.ts';
 import type { CoreParts, NodePorts, NodeSettings } from './ports.ts';
@@ -69,6 +70,7 @@ export async function startNode(settings: NodeSettings, ports: NodePorts): Promi
   const status = late.status.set(() => statusOf(settings, ports, sources));
   const admin = new ClusterAdmin(core.self, {
     ...core,
+    node: core.heldNode,
     clock,
     requiredVersion: () => versions.required,
     rebase: (index) => churn.rebase(index),
@@ -144,7 +146,7 @@ function localClusterOf(
     shareSnapshot: (...request) => sharing.share(...request),
     readRecord: damageCare.readRecord,
     readLog: damageCare.readLog,
-    serveGroupCall: groups.serve,
+    serveGroupCall: admitGroupCalls(groups, parts.core),
     acceptRelay: (sink) => relay.accept(sink),
     reportReplica: async (report) => await replicas.report(report),
     join: async (request) => {

@@ -30,6 +30,7 @@ import type { DiskStatus } from '../base/node-state.ts';
 import type { DataDirectory } from './data-directory.ts';
 import type { ProcessStats } from './disk/disk-usage.ts';
 import type { Runs } from './kinds.ts';
+import type { HeldNode } from './rise.ts';
 import type { OpenResources } from './open-resources.ts';
 
 /** How a node whose data directory belongs to no cluster becomes a member. Addresses are peer addresses. */
@@ -55,7 +56,7 @@ export type NodeSettings = {
   readonly peerAddress: string;
   /** The advertised host:port for gRPC clients. */
   readonly grpcAddress: string;
-  /** Where the node runs. The leader records them in the membership, from cluster version 2 on. */
+  /** Where the node runs. The leader records them in the membership. */
   readonly region?: string | undefined;
   readonly zone?: string | undefined;
   readonly admission: Admission;
@@ -90,7 +91,7 @@ export type NodeSettings = {
   readonly changeLogAgeMsMax: number;
   /** The operator chose the size, so the change log does not shrink with the data. */
   readonly isChangeLogSizeFixed?: true | undefined;
-  /** The highest cluster version that this node accepts. Read at every use, so it may be a getter. */
+  /** The highest cluster version that this node accepts; with 0 it raises none. Read at every use, so it may be a getter. */
   readonly maxClusterVersion: number;
   /** Overrides of the limits that otherwise come from the defaults and the settings above. */
   readonly limits?: {
@@ -170,6 +171,8 @@ export type NodePorts = {
 export type CoreParts = {
   readonly self: PeerIdentity;
   readonly node: RaftNode<Applied>;
+  /** For every part that proposes entries. */
+  readonly heldNode: HeldNode;
   readonly stores: OpenStores;
   readonly gateway: RequestGateway;
   readonly scheduler: Scheduler;

@@ -8,6 +8,7 @@ import type { Applied, CatalogReads, Delivery, KvStateMachine } from '../storage
 import { ChangesHub, Dispatcher, ListHub, QueueHub, WatchHub } from '../service/index.ts';
 import type { RequestGateway, QueueHubDeps } from '../service/index.ts';
 import { QueueService } from '../rpc/index.ts';
+import { hasRisen } from './rise.ts';
 
 export type NodeStreamsDeps = {
   readonly clock: Clock;
@@ -173,7 +174,7 @@ function makeDispatcher(
       holdOf: (slot) => stateMachine.holdOf(slot),
     },
     catalog: () => stateMachine.catalog,
-    leaderTerm: () => node().leaderTerm,
+    leaderTerm: () => (hasRisen(stateMachine) ? node().leaderTerm : undefined),
     isTransferring: () => node().isTransferring,
     onUnused,
     propose: (term, command, settle) => {

@@ -3,8 +3,21 @@
 /** The version of a new cluster, and of one whose state has no version record. */
 export const firstClusterVersion = 1;
 
+/** The lowest version at which this build proposes entries. Below it, a node only replays its log and rises (N-6). */
+export const oldestClusterVersion = 6;
+
 /** The highest version that this build supports. */
 export const latestClusterVersion = 7;
+
+export const olderUpgradeAdvice =
+  'To upgrade a cluster below version 6, either stop all nodes of all groups and start them with the new release, ' +
+  'or first finish a rolling upgrade to release 0.6.0';
+
+/** Returns why this build refuses a peer whose highest cluster version is `supported`, if it does. */
+export function findOldRelease(peer: string, supported: number): string | undefined {
+  if (supported >= oldestClusterVersion) return undefined;
+  return `${peer} runs a release before 0.6.0, or has a max-cluster-version below 6, and must be upgraded. ${olderUpgradeAdvice}`;
+}
 
 /** The first cluster version of each feature (N-6). A released number never changes. */
 export const featureVersions = {
@@ -141,9 +154,9 @@ export type FeatureName = keyof typeof featureVersions;
 /** The features that a request uses, in any order. `false` stands for none, as in `[isLarge && 'largeKeySets']`. */
 export type Features<Name extends FeatureName = FeatureName> = readonly (Name | false)[];
 
-/** Returns the lowest cluster version that has all of `features`. */
+/** Returns the lowest cluster version at which this build may propose an entry with all of `features`. */
 export function versionFor(features: Features): number {
-  let version = firstClusterVersion;
+  let version = oldestClusterVersion;
   for (const name of features)
     if (name !== false) version = Math.max(version, featureVersions[name]);
   return version;

@@ -2,6 +2,7 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
+import { defineError } from '../../base/errors.ts';
 import { smallWriteBufferBytes } from '../../base/memory-budget.ts';
 import type { Random } from '../../base/random.ts';
 import { toObject } from '../../base/realms.ts';
@@ -17,7 +18,7 @@ import {
   realPathOf,
 } from '../../storage/index.ts';
 import type { CorruptionError, Disk } from '../../storage/index.ts';
-import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
+import { latestClusterVersion, oldestClusterVersion } from '../../api/model/index.ts';
 import { isOvergrown, whenReplayed } from '../disk/data-budget.ts';
 import { DataDirectory } from '../data-directory.ts';
 import type { DataDirectoryDeps } from '../data-directory.ts';
@@ -26,6 +27,7 @@ import { loggerOf, self, startServices } from './embedded-services.ts';
 import type { EmbeddedLog, EmbeddedNode } from './embedded-services.ts';
 import { OpenResources } from '../open-resources.ts';
 import type { NodeSettings } from '../ports.ts';
+import { hasRisen } from '../rise.ts';
 
 export type EmbeddedDeps = {
   readonly clock: Clock;
@@ -35,11 +37,13 @@ export type EmbeddedDeps = {
   /** Default: the real file system. */
   readonly disk?: Disk;
   /**
-   * Does not raise the cluster version, so that the release that wrote the directory can still open it.
-   * Also keeps a server's limits on the log and the history.
+   * Does not raise the cluster version, so that the release that wrote the directory can still open it. The open then
+   * fails with UPGRADE_REQUIRED if the version is too old. Also keeps a server's limits on the log and the history.
    */
   readonly keepsVersion?: boolean;
 };
+
+class OldDirectoryError extends defineError('OldDirectoryError', 'UPGRADE_REQUIRED') {}
 
 const registryName = Symbol.for(`kvorum.embeddedNodes.${latestClusterVersion}`);
 const registry: { [registryName]?: Map<string, SharedNode> } = toObject(globalThis);
@@ -71,7 +75,7 @@ export async function openEmbeddedNode(path: string, deps: EmbeddedDeps): Promis
     await old.stopped;
   }
   const overrides = keepsVersion
-    ? { maxClusterVersion: firstClusterVersion }
+    ? { maxClusterVersion: isDataDirectory(directory) ? 0 : oldestClusterVersion }
     : { followsData: true };
   const node =
     inProcess.get(directory) ?? new SharedNode(directory, overrides, { clock, random, disk });
@@ -192,6 +196,16 @@ class SharedNode {
       stats: systemStats,
       end,
     });
+    const { stateMachine, log } = parts.stores;
+    while (this.#overrides.maxClusterVersion === 0 && !hasRisen(stateMachine)) {
+      // The rise may be in the log, and not yet in the stored state.
+      if (stateMachine.lastApplied >= log.lastIndex)
+        throw new OldDirectoryError(
+          `${dataDir.directory} is below cluster version ${oldestClusterVersion}. To upgrade it, write to it once with openKv of this release; its old release then cannot open it. To keep it as it is, upgrade a copy`,
+        );
+      await whenReplayed(parts, deps.clock);
+      requireRunning();
+    }
     if (mayShrink && (await isOvergrown(dataDir, parts))) {
       // Closing shrinks the directory, and this run may not close either.
       await whenReplayed(parts, deps.clock);

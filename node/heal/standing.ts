@@ -4,7 +4,7 @@
  * was removed so long ago that the membership has forgotten it, and only a leader's response costs a directory (M-13).
  */
 import type { ClusterId, NodeId } from '../../base/brand.ts';
-import type { Membership, RaftNode } from '../../raft/index.ts';
+import type { RaftNode } from '../../raft/index.ts';
 import { disownsCaller, isRefusedAs } from '../../rpc/index.ts';
 import type { DialPeer, Rejection, StreamEnd } from '../../rpc/index.ts';
 import { unlessFailed } from '../../service/index.ts';
@@ -110,8 +110,6 @@ export class Standing {
     const isRemoved = isRefusedAs(end, 'REMOVED');
     if (!isRemoved && !isRefusedAs(end, 'ROLLED_BACK')) return;
     const membership = this.#cluster.membership();
-    // A replica of release 0.3.0 does not say that it has no vote.
-    if (isReplicaAt(membership, address)) return;
     if (isRemoved) this.onRemoved();
     if (isRemoved || this.#settings.autoHeal !== true) return;
     // The only voter would go on committing without messages.
@@ -173,10 +171,4 @@ export class Standing {
     const mayAct = (autoHeal === true || exitsIfRemoved === true) && !this.#wasCurrent;
     return this.#isRemoved && (!mayAct || this.#verdict === 'removed');
   }
-}
-
-function isReplicaAt({ members }: Membership, address: string): boolean {
-  return [...members.values()].some(
-    ({ isReplica, peerAddress }) => isReplica === true && peerAddress === address,
-  );
 }

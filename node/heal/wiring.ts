@@ -45,7 +45,7 @@ export function startHealing(
   startCheck(stopIfRemoved(ports, parts), ports);
   if (settings.exitsIfRemoved === true) startCheck(failIfRemoved(ports, parts), ports);
   if (settings.autoHeal !== true) return undefined;
-  const healer = new MemberHealer(settings, { ...parts, clock });
+  const healer = new MemberHealer(settings, { ...parts, node: parts.heldNode, clock });
   healer.onAnnounced(nodeId, settings.peerAddress);
   startCheck(async () => await healer.replaceDead(), ports);
   startCheck(async () => await healer.recordMoves(), ports);

@@ -1,9 +1,5 @@
 /** The first phase of a start: opens the peer service, then bootstraps or joins a cluster if the data directory has none. */
-import {
-  requireReplicaSupport,
-  type JoinedCluster,
-  type JoinRequest,
-} from '../../service/index.ts';
+import type { JoinedCluster, JoinRequest } from '../../service/index.ts';
 import { decodeMembership, encodeMembership, locationOf } from '../../raft/index.ts';
 import {
   createJoinCall,
@@ -16,7 +12,7 @@ import {
 } from '../../rpc/index.ts';
 import type { ClusterDecision, LocalCluster } from '../../rpc/index.ts';
 import { BootstrapError, PeerRefusedError } from '../../api/index.ts';
-import { latestClusterVersion } from '../../api/model/index.ts';
+import { findOldRelease, latestClusterVersion } from '../../api/model/index.ts';
 import {
   listSetAside,
   readBootstrapRecord,
@@ -173,8 +169,10 @@ async function join(
   const peers = new GrpcBootstrapPeers(name, calls);
   const call = createJoinCall(calls);
   const requestJoin: typeof call = async (address, request) => {
-    // Release 0.1.0 would take a replica for a plain learner, and never remove it.
-    if (admission.kind === 'replica') requireReplicaSupport(await peers.hello(address));
+    // An old leader would add a member that refuses its handshakes.
+    const member = await peers.hello(address);
+    const tooOld = findOldRelease(`the member ${member.name}`, member.maxClusterVersion);
+    if (tooOld !== undefined) throw new PeerRefusedError(tooOld);
     return await call(address, { ...request, ...healing });
   };
   const { members } = admission;

@@ -18,6 +18,7 @@ import { runsOf } from '../kinds.ts';
 import { compactionConfigOf, keptWithinBudget } from '../disk/log-budget.ts';
 import { openPeerClients, type PeerClients } from './peer-clients.ts';
 import type { CoreParts, NodePorts, NodeSettings } from '../ports.ts';
+import { holdUntilRise } from '../rise.ts';
 import type { StoredParts } from './stores.ts';
 import { NodeStreams } from '../streams.ts';
 import type { LateParts } from './late.ts';
@@ -130,6 +131,7 @@ export function startCore(
   const core: CoreParts = {
     self,
     node,
+    heldNode: holdUntilRise(node, stateMachine),
     stores,
     gateway,
     scheduler,

@@ -17,7 +17,7 @@ import type { Random } from '../../base/random.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import type { Member } from '../../raft/index.ts';
-import { versionFromWire } from './handshake.ts';
+import { findOldRelease } from '../../api/model/index.ts';
 import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import {
@@ -142,7 +142,7 @@ function helloByName(deps: BootstrapDeps): (name: string, address: string) => Pr
   };
 }
 
-/** Throws `BootstrapError` unless the responding node has no cluster, the expected name and a unique id. */
+/** Throws `BootstrapError` unless the responding node has no cluster, a supported release, the expected name and a unique id. */
 function checkPeerInfo(
   info: PeerInfo,
   expected: { readonly name: string; readonly address: string },
@@ -156,6 +156,8 @@ function checkPeerInfo(
         'not needed, empty the data directories of all nodes',
     );
   }
+  const tooOld = findOldRelease(`${expected.name} (${expected.address})`, info.maxClusterVersion);
+  if (tooOld !== undefined) throw new BootstrapError(tooOld);
   if (info.name !== expected.name) {
     throw new BootstrapError(
       `the initial cluster says that ${expected.name} is at ${expected.address}, but the node there is named ` +
@@ -326,7 +328,6 @@ export class GrpcBootstrapPeers implements BootstrapPeers {
       ...response,
       nodeId,
       clusterId: clusterId === '' ? undefined : asClusterId(clusterId),
-      maxClusterVersion: versionFromWire(response.maxClusterVersion),
     };
   }
 

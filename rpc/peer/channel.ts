@@ -8,7 +8,6 @@ import { GrowingTimeouts, startTimeout } from '../../base/timeouts.ts';
 import type { CallEnd, Connection, RequestStream } from '../../net/index.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { hasReason } from '../../base/pinned-messages.ts';
 import { decodeFailureDetail } from '../../api/wire/index.ts';
 
 /** The largest peer message: a maximum-size append plus framing. */
@@ -48,20 +47,17 @@ export const peerMethods = {
   tokenFiles: '/kvorum.raft.v1.Peer/TokenFiles',
 } as const;
 
-/** The peer runs a build that lacks the call. */
-export class UnknownMethodError extends PeerUnreachableError {}
-
 /** Why a stream ended. `refused`: the peer rejected it deliberately, so a prompt retry is useless. */
 export type StreamEnd = {
   readonly kind: 'refused' | 'lost';
   /** For people. */
   readonly reason: string;
-  /** The typed reason of a refused handshake. Peers before release 0.5.0 send none. */
+  /** The typed reason of a refused handshake. */
   readonly refusal?: string | undefined;
 };
 
 export function isRefusedAs(end: StreamEnd, wanted: ErrorReason): boolean {
-  return end.kind === 'refused' && hasReason({ reason: end.refusal, message: end.reason }, wanted);
+  return end.kind === 'refused' && end.refusal === wanted;
 }
 
 export type StreamHandlers = {
@@ -248,8 +244,6 @@ async function callPeer(
       throw new PeerRefusedError(end.message);
     if (end.kind === 'responded' && end.code === okCode && response !== undefined) return response;
     const reason = controller.signal.aborted || end.message === '' ? 'no response' : end.message;
-    if (end.kind === 'responded' && end.code === grpcCodes.UNIMPLEMENTED)
-      throw new UnknownMethodError(`${address}: ${reason}`);
     throw new PeerUnreachableError(`${address}: ${reason}`);
   } catch (error) {
     if (connection !== undefined || !(error instanceof KvorumError)) throw error;

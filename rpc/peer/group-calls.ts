@@ -1,11 +1,13 @@
 /**
- * Both ends of the stream Groups: the calls between groups, whose responses come in any order. It begins with an empty
- * message each way. The caller is no member of this Raft cluster, so each call names both clusters instead.
+ * Both ends of the stream Groups: the calls between groups, whose responses come in any order. It begins with a
+ * greeting each way. The caller is no member of this Raft cluster, so each call names both clusters instead.
  */
+import { findOldRelease, latestClusterVersion } from '../../api/model/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { ignoreFailure } from '../../base/errors.ts';
 import * as wire from '../../protos/gen/groups.ts';
-import type { CallGroupNode } from '../../service/index.ts';
+import { unlessFailed, type CallGroupNode } from '../../service/index.ts';
+import type { BootstrapPeers } from './bootstrap.ts';
 import { peerMethods, type DialPeer, type PeerStream } from './channel.ts';
 import { decodeCopy } from './codec/raft-codec.ts';
 import type { StreamSession, StreamSink, ServeGroupCall } from './ports.ts';
@@ -21,8 +23,6 @@ const idleMsMax = 20_000;
 /** A call waits this long for its stream to open, and then leaves its time to other nodes. The stream goes on opening. */
 const openingMsMax = 500;
 
-const greeting = new Uint8Array();
-
 export function serveGroupCalls(
   sink: StreamSink,
   serve: ServeGroupCall,
@@ -32,7 +32,7 @@ export function serveGroupCalls(
     sink.write(wire.GroupResponse.encode({ id, ...response }).finish());
   return (bytes) => {
     const request = decodeCopy(wire.GroupRequest, bytes);
-    if (request.id === 0) sink.write(greeting);
+    if (request.id === 0) respond(0, { latestClusterVersion });
     else if (openCount >= callsMax)
       respond(request.id, {
         errorCode: 'OVERLOADED',
@@ -64,13 +64,16 @@ type Line = {
 export class GroupCaller {
   readonly #clock: Clock;
   readonly #dialPeer: DialPeer;
+  readonly #hello: BootstrapPeers['hello'] | undefined;
   /** By address. */
   readonly #lines = new Map<string, Line>();
   #lastId = 0;
 
-  constructor(clock: Clock, dialPeer: DialPeer) {
+  /** Without `hello`, only nodes that state their version in the greeting are called. */
+  constructor(clock: Clock, dialPeer: DialPeer, hello?: BootstrapPeers['hello']) {
     this.#clock = clock;
     this.#dialPeer = dialPeer;
+    this.#hello = hello;
   }
 
   readonly call: CallGroupNode = async (address, request, timeoutMs) => {
@@ -78,7 +81,7 @@ export class GroupCaller {
     if (line.calls.size >= callsMax)
       return { wasSent: false, reason: 'too many calls to it are open' };
     const id = (this.#lastId += 1);
-    const bytes = wire.GroupRequest.encode({ id, ...request }).finish();
+    const bytes = wire.GroupRequest.encode({ id, latestClusterVersion, ...request }).finish();
     line.idle?.cancel();
     return await new Promise<Outcome>((resolve) => {
       const end: Call['end'] = (outcome) => {
@@ -110,12 +113,10 @@ export class GroupCaller {
     )({
       onEnd: ({ reason }) => this.#close(address, reason),
       onMessage: (bytes) => {
-        if (!line.isOpen)
-          for (const call of line.calls.values()) stream.write(call.bytes, () => undefined);
-        line.isOpen = true;
         try {
           const response = decodeCopy(wire.GroupResponse, bytes);
-          line.calls.get(response.id)?.end(response);
+          if (response.id === 0) void this.#onGreeting(address, line, response);
+          else line.calls.get(response.id)?.end(response);
         } catch (error) {
           ignoreFailure(error);
           this.#close(address, 'its response is malformed');
@@ -124,8 +125,24 @@ export class GroupCaller {
     });
     const line: Line = { stream, calls: new Map(), isOpen: false };
     this.#lines.set(address, line);
-    stream.write(greeting, () => undefined);
+    stream.write(new Uint8Array(), () => undefined);
     return line;
+  }
+
+  /** Sends the waiting calls, unless the node is too old: it would execute what it cannot read. */
+  async #onGreeting(address: string, line: Line, greeting: wire.GroupResponse): Promise<void> {
+    const version =
+      greeting.latestClusterVersion ??
+      (this.#hello && (await unlessFailed(this.#hello(address))))?.maxClusterVersion;
+    if (this.#lines.get(address) !== line || line.isOpen) return;
+    const problem =
+      version === undefined ? 'no response in time' : findOldRelease('its node', version);
+    if (problem !== undefined) {
+      this.#close(address, problem);
+      return;
+    }
+    line.isOpen = true;
+    for (const call of line.calls.values()) line.stream.write(call.bytes, () => undefined);
   }
 
   #close(address: string, reason: string): void {

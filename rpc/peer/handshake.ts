@@ -8,11 +8,7 @@ import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
 import type { ErrorReason } from '../../base/errors.ts';
 import { callerWants, wasRemoved, wasSetBack } from '../../base/pinned-messages.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
-import {
-  featureVersions,
-  firstClusterVersion,
-  latestClusterVersion,
-} from '../../api/model/index.ts';
+import { findOldRelease, latestClusterVersion } from '../../api/model/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
 import { PeerProtocolError } from '../../api/index.ts';
 import { addressPattern, findVersionMismatch } from '../../service/index.ts';
@@ -46,7 +42,6 @@ export function createHandshake({ nodeId, ...self }: PeerIdentity, to: NodeId): 
 export type HandshakeContext = {
   readonly nodeId: NodeId;
   readonly clusterId: ClusterId;
-  readonly electionTimeoutMs: number;
   readonly clusterVersion: () => number;
   /** True for a former member, whose id is never reused (M-11). */
   readonly isRemoved: (id: NodeId) => boolean;
@@ -101,14 +96,10 @@ export class HandshakeChecker {
       const message = `the caller ${handshake.from}${wasRemoved}${context.clusterId}; it can rejoin only with an empty data directory`;
       return { reason: 'REMOVED', message };
     }
-    const needsEqual = handshake.maxClusterVersion < featureVersions.mixedTimeouts;
-    if (needsEqual && handshake.electionTimeoutMs !== context.electionTimeoutMs) {
-      return incompatible(
-        `the election timeout of this node is ${context.electionTimeoutMs} ms, ` +
-          `that of the caller ${handshake.electionTimeoutMs} ms; it must be the same on all nodes until all are upgraded`,
-      );
-    }
-    const mismatch = findVersionMismatch(handshake.maxClusterVersion, context.clusterVersion());
+    // This node's own version does not show that a peer is too old: a new node begins below the oldest.
+    const mismatch =
+      findOldRelease(`the node at ${handshake.peerAddress}`, handshake.maxClusterVersion) ??
+      findVersionMismatch(handshake.maxClusterVersion, context.clusterVersion());
     if (mismatch !== undefined) return incompatible(mismatch);
     // A replica starts only once, and remembering each would push the voters out.
     return handshake.isReplica === true ? undefined : this.#checkIncarnation(handshake);
@@ -163,8 +154,7 @@ export function handshakeFromWire({ isReplica, ...wire }: raftWire.Handshake): H
   if (!addressPattern.test(peerAddress)) {
     throw new PeerProtocolError('the handshake carries no valid address');
   }
-  const maxClusterVersion = versionFromWire(wire.maxClusterVersion);
-  return { ...wire, clusterId, from, to, maxClusterVersion, ...(isReplica && { isReplica }) };
+  return { ...wire, clusterId, from, to, ...(isReplica && { isReplica }) };
 }
 
 function incompatible(message: string): Rejection {
@@ -174,9 +164,4 @@ function incompatible(message: string): Rejection {
 /** Returns true if the rejection says that the caller's data directory is no longer that of a member. */
 export function disownsCaller({ reason }: Rejection): boolean {
   return reason === 'REMOVED' || reason === 'ROLLED_BACK';
-}
-
-/** Release 0.1.0 sends no cluster version. */
-export function versionFromWire(version: number): number {
-  return Math.max(version, firstClusterVersion);
 }

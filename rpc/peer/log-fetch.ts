@@ -3,11 +3,11 @@ import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { asLogIndex, isNodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import { decodeMembership, encodeMembership } from '../../raft/index.ts';
 import type { LogPart } from '../../storage/index.ts';
-import { peerMethods, UnknownMethodError } from './channel.ts';
+import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { decodeCopy, entryFromWire, entryId, entryToWire, fromU64 } from './codec/raft-codec.ts';
 import type { PeerServiceDeps } from './ports.ts';
@@ -24,7 +24,7 @@ type LogRequest = {
   readonly index: number;
 };
 
-/** Resolves to undefined if the peer does not respond. It declines if its release is older, or the caller removed. */
+/** Resolves to undefined if the peer does not respond. It declines if the caller was removed. */
 export async function fetchLogPart(
   { address, clusterId, nodeId, index }: LogRequest,
   { callPeer, clock }: { readonly callPeer: CallPeer; readonly clock: Clock },
@@ -35,8 +35,7 @@ export async function fetchLogPart(
     const { log } = decodeCopy(wire.FetchRecordResponse, await callPeer(call, clock));
     return log ? partFromWire(log) : 'declined';
   } catch (error) {
-    if (!(error instanceof KvorumError)) throw error;
-    return error instanceof UnknownMethodError ? 'declined' : undefined;
+    return ignoreFailure(error);
   }
 }
 

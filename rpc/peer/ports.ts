@@ -34,6 +34,7 @@ export type MembershipCodec = {
 
 /** What the service needs from a running cluster member. */
 export type LocalCluster = Omit<HandshakeContext, 'nodeId'> & {
+  readonly electionTimeoutMs: number;
   /** Delivers a peer's Raft messages in order. A returned promise pauses the stream until it settles. */
   readonly receive: (from: NodeId, envelopes: readonly Envelope[]) => Promise<void> | undefined;
   /** Reports an accepted handshake and the address that the peer advertises. */

@@ -3,11 +3,11 @@ import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isNodeId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
-import { KvorumError } from '../../base/errors.ts';
+import { ignoreFailure } from '../../base/errors.ts';
 import { FetchRecordRequest, FetchRecordResponse } from '../../protos/gen/raft.ts';
 import { textOfBytes } from '../../storage/index.ts';
 import type { RecordCopy } from '../../storage/index.ts';
-import { peerMethods, UnknownMethodError } from './channel.ts';
+import { peerMethods } from './channel.ts';
 import type { CallPeer } from './channel.ts';
 import { decodeCopy, fromU64 } from './codec/raft-codec.ts';
 import type { LocalCluster } from './ports.ts';
@@ -46,11 +46,7 @@ export async function fetchRecord(
       isHealthy,
     };
   } catch (error) {
-    if (!(error instanceof KvorumError)) throw error;
-    // An older build sends no records, but it sends snapshots, and keeps no state that it knows to be damaged.
-    return error instanceof UnknownMethodError
-      ? { stored: undefined, index: 0, isHealthy: true }
-      : undefined;
+    return ignoreFailure(error);
   }
 }
 

@@ -48,7 +48,7 @@ export function recoveryMethods(handlers: RecoveryHandlers): ReadonlyMap<string,
   ]);
 }
 
-/** The calls throw as `CallPeer` does. Release 0.1.0 lacks them, and so counts as unreachable. */
+/** The calls throw as `CallPeer` does. */
 export class RecoveryCalls {
   readonly #callPeer: CallPeer;
   readonly #clock: Clock;

@@ -381,7 +381,6 @@ export class PeerService {
     const rejection = this.#handshakes.findRejection(handshake, {
       nodeId: this.#options.nodeId,
       clusterId: cluster.clusterId,
-      electionTimeoutMs: cluster.electionTimeoutMs,
       clusterVersion: cluster.clusterVersion,
       isRemoved: cluster.isRemoved,
     });
@@ -444,7 +443,7 @@ export class PeerService {
       );
     }
     // Success would tell the bootstrap node that the other member has the decision.
-    if (request.recipient !== '' && request.recipient !== name) {
+    if (request.recipient !== name) {
       throw new PeerUnreachableError(`the node at this address is named "${name}"`);
     }
     return { clusterId: request.clusterId, membership, stampedAt };

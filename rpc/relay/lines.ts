@@ -2,7 +2,8 @@
  * The entry's streams to the nodes of other groups. A call gets only a stream that is open, so a node that is down delays
  * none, and leaves no outcome in doubt.
  */
-import { limits } from '../../api/index.ts';
+import { limits, PeerRefusedError } from '../../api/index.ts';
+import { findOldRelease } from '../../api/model/index.ts';
 import type { Timer } from '../../base/clock.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
 import { FairShare, type Party } from '../../base/fair-share.ts';
@@ -220,6 +221,8 @@ export class Line implements AttemptLine {
   #receive(bytes: Uint8Array): void {
     try {
       const message = decodeWire(() => RelayMessage.decode(bytes));
+      const problem = findOldRelease('its node', message.latestClusterVersion ?? 0);
+      if (problem !== undefined) throw new PeerRefusedError(problem);
       const { leader, isStopping, isReady = true } = message;
       if (leader !== '' && isReady) this.#peers.leader = leader;
       if (!this.isOpen && !isStopping) {

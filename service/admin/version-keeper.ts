@@ -2,6 +2,8 @@
  * Raises the cluster version while this node leads, once every member, learners included, reports that it supports the new one
  * (rule N-6). A member that does not respond holds the version back, because it may still run an older build.
  * Read replicas are not asked: one that is too old exits, and is replaced.
+ *
+ * The rise to the oldest supported version waits for no member, because all writes wait for that rise.
  */
 import type { NodeId, Term } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -9,7 +11,7 @@ import type { Logger } from '../../base/logger.ts';
 import { repeat, type Loop } from '../../base/loop.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { encodeCommand, readClock } from '../../storage/index.ts';
-import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
+import { latestClusterVersion, oldestClusterVersion } from '../../api/model/index.ts';
 import type { PeerInfo } from '../ports/peer.ts';
 import { unlessFailed } from './admin-node.ts';
 import type { AuditLog } from './audit-log.ts';
@@ -61,7 +63,7 @@ export class VersionKeeper {
     const { current, node } = this.#deps;
     const proposed = this.#proposed;
     const isPending = proposed !== undefined && proposed.term === node().leaderTerm;
-    return Math.max(current(), isPending ? proposed.version : firstClusterVersion);
+    return Math.max(current(), isPending ? proposed.version : 0);
   }
 
   /** Call when the node's role changes, or the ceiling rises. Polling then continues while it leads and the version can rise. */
@@ -84,27 +86,29 @@ export class VersionKeeper {
   }
 
   async #check(term: Term): Promise<void> {
-    const { nodeId, node, allowed, ceiling, logger, audit } = this.#deps;
+    const { nodeId, node, current, allowed, ceiling, logger, audit } = this.#deps;
     if (allowed() <= this.required) return;
     const { membership, membershipIndex } = node().status();
     const versions = await Promise.all(
       [...membership.members]
-        .filter(([, { isReplica }]) => !isReplica)
+        .filter(([id, { isReplica }]) => id !== nodeId && !isReplica)
         .map(async ([id, { peerAddress }]) =>
-          id === nodeId ? allowed() : await this.#fetchVersion(id, peerAddress),
+          current() < oldestClusterVersion ? 0 : await this.#fetchVersion(id, peerAddress),
         ),
     );
-    const version = Math.min(...versions, await ceiling());
+    const agreed = Math.min(allowed(), ...versions, await ceiling());
+    const version = Math.max(oldestClusterVersion, agreed);
     // A member that was added meanwhile has not been polled.
     const isSame =
       node().leaderTerm === term && node().status().membershipIndex === membershipIndex;
     if (this.#isStopped || !isSame || version <= this.required) return;
-    logger.info({ version }, 'all members support a new cluster version; raising it');
+    logger.info({ version }, 'raising the cluster version');
     this.#proposed = { term, version };
     const reading = term > firstTerm ? readClock(this.#deps.clock, this.#deps.random) : undefined;
     const command = encodeCommand({ kind: 'raiseClusterVersion', term, version, reading });
     node().proposeInternal(term, command, ({ kind }) => {
       this.#proposed = undefined;
+      if (kind === 'committed') this.wake();
       audit.record(
         { action: 'version.raise', actor: { kind: 'node' }, arguments: { version } },
         ends[kind],
@@ -114,6 +118,6 @@ export class VersionKeeper {
 
   async #fetchVersion(id: NodeId, address: string): Promise<number> {
     const found = await unlessFailed(this.#deps.hello(address));
-    return found?.nodeId === id ? found.maxClusterVersion : firstClusterVersion;
+    return found?.nodeId === id ? found.maxClusterVersion : 0;
   }
 }

@@ -42,7 +42,7 @@ import { LeaderWaiters } from './leader-waiters.ts';
 import { PendingWrites } from './pending-writes.ts';
 import type { PendingWritesDeps, WriteOwner } from './pending-writes.ts';
 import { decodeForwarded, toForwardOutcome, toRefusedOutcome } from './proposal-outcomes.ts';
-import { awaitClusterVersion, versionWaitMs } from './version-gate.ts';
+import { awaitClusterVersion } from './version-gate.ts';
 import { databaseOf } from './write-costs.ts';
 
 /** The part of the Raft node that the gateway uses. */
@@ -85,7 +85,6 @@ export class RequestGateway implements Gateway {
   readonly #inFlight = new FairShare(writesInFlightMax);
   readonly #deps: GatewayDeps;
   #node: GatewayNode | undefined;
-  #attachedAt = 0;
   readonly #appliedWaiters: AppliedWaiters;
   readonly #leaderWaiters: LeaderWaiters;
   readonly #writes: PendingWrites;
@@ -146,7 +145,6 @@ export class RequestGateway implements Gateway {
   /** Call once, before the first request. Separate from the constructor because the node needs the gateway too. */
   attach(node: GatewayNode): void {
     this.#node = node;
-    this.#attachedAt = this.#deps.clock.monotonic();
     this.#writes.begin(this.state.appliedIndex);
   }
 
@@ -161,9 +159,7 @@ export class RequestGateway implements Gateway {
     const needed = clusterVersionOf(command);
     if (needed <= this.state.clusterVersion) return this.#submit(command, database, context);
     const { clock } = this.#deps;
-    const uptimeMs = clock.monotonic() - this.#attachedAt;
-    const waitMs = versionWaitMs(needed, this.state.clusterVersion, uptimeMs);
-    return awaitClusterVersion(needed, context, { gateway: this, clock }, waitMs).then(() =>
+    return awaitClusterVersion(needed, context, { gateway: this, clock }).then(() =>
       this.write(command, context),
     );
   }

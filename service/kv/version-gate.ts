@@ -6,7 +6,7 @@
 import { asLogIndex, asMonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NoLeaderError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
-import { featureVersions, firstClusterVersion } from '../../api/model/index.ts';
+import { oldestClusterVersion } from '../../api/model/index.ts';
 import type { Gateway, KvReads, TimeLimits } from '../ports/gateway.ts';
 
 type VersionGateDeps = {
@@ -16,27 +16,19 @@ type VersionGateDeps = {
   readonly clock: Clock;
 };
 
-/**
- * How long a write waits for its version. The rate limiter has a fallback for bounds, and must not stall during an upgrade.
- * So from that version on, a write waits only where the rise is imminent: in a new cluster, or on a node that has just started.
- */
-export function versionWaitMs(needed: number, current: number, uptimeMs: number): number {
-  const waitsInFull = needed < featureVersions.boundedIncrement || current === firstClusterVersion;
-  return waitsInFull ? upgradeWaitMs : upgradeWaitMs - uptimeMs;
-}
-
 /** Resolves once this node has applied the version. Rejects with a `KvorumError`. */
 export async function awaitClusterVersion(
   needed: number,
   times: TimeLimits,
   { gateway, clock }: VersionGateDeps,
-  waitMs = upgradeWaitMs,
 ): Promise<void> {
   const { state } = gateway;
   const beganAt = clock.monotonic();
   // This node may only be behind.
   await gateway.readBarrier(times);
   const caughtUpAt = clock.monotonic();
+  // Every new cluster rises to the oldest version, and a slow disk must not fail its first write.
+  const waitMs = needed > oldestClusterVersion ? upgradeWaitMs : Infinity;
   const deadline = asMonotonicMs(Math.min(times.deadline, caughtUpAt + waitMs));
   while (state.clusterVersion < needed) {
     if (clock.monotonic() >= deadline) {

@@ -9,7 +9,7 @@ test('the log of a move that an earlier build wrote gives the same records, whic
   const { log, records } = JSON.parse(
     await readFile(join(import.meta.dirname, 'golden', 'groups.json'), 'utf8'),
   );
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   for (const [now, command] of log) {
     driven.now = now;
@@ -30,7 +30,7 @@ test('at version 4, so does the log of a first group that was put back, reconnec
   const { log, records } = JSON.parse(
     await readFile(join(import.meta.dirname, 'golden', 'groups-4.json'), 'utf8'),
   );
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
   for (const [now, ownTerm, command] of log) {
     Object.assign(driven, { now, term: ownTerm });
@@ -47,7 +47,7 @@ test("at version 5, so does the log of an interrupted move, with the sender's po
   const { log, records } = JSON.parse(
     await readFile(join(import.meta.dirname, 'golden', 'groups-5.json'), 'utf8'),
   );
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
   for (const [now, command] of log) {
     driven.now = now;

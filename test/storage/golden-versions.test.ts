@@ -21,7 +21,7 @@ test.each(['4', '5', '5-results', '5-release', '6', '6-blobs'])(
   async (version) => {
     const path = join(import.meta.dirname, `golden/cluster-version-${version}.json`);
     const { log, records } = JSON.parse(await readFile(path, 'utf8'));
-    const driven = await DrivenMachine.open();
+    const driven = await DrivenMachine.openOld();
     const replay = ([text, expected]) => {
       const command = decodeCommand(bytesOf(text));
       expect(Buffer.from(encodeCommand(command))).toEqual(bytesOf(text));

@@ -45,7 +45,7 @@ test('tombstones and blobs that an earlier build stored are read, and cleaned up
   await cp(golden, directory, { recursive: true });
   const [stored, expected] = [
     await DrivenMachine.open(await openLevelDirectory(directory)),
-    await DrivenMachine.open(),
+    await DrivenMachine.openOld(),
   ];
   applyHistory(expected);
   expect(await summaryOf(stored)).toEqual({ ...(await summaryOf(expected)), chunk });

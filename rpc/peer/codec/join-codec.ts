@@ -3,8 +3,9 @@ import { asLogIndex, isClusterId, isNodeId } from '../../../base/brand.ts';
 import { isRegionName } from '../../../base/region.ts';
 import * as wire from '../../../protos/gen/raft.ts';
 import type { Location, Membership } from '../../../raft/index.ts';
-import { peerProtocol, versionFromWire } from '../handshake.ts';
+import { peerProtocol } from '../handshake.ts';
 import { PeerProtocolError, PeerRefusedError } from '../../../api/index.ts';
+import { findOldRelease } from '../../../api/model/index.ts';
 import { addressPattern } from '../../../service/index.ts';
 import type {
   JoinRequest,
@@ -20,7 +21,7 @@ export function encodeJoinRequest({ replaces = '', ...request }: JoinRequest): U
   return wire.JoinRequest.encode({ protocol: peerProtocol, ...request, replaces }).finish();
 }
 
-/** Throws `PeerProtocolError` for malformed input, `PeerRefusedError` for another protocol version. */
+/** Throws `PeerProtocolError` for malformed input, `PeerRefusedError` for another protocol version or too old a release. */
 export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const { protocol, autoHeal, isUnasked, replica, ...request } = decodeCopy(
     wire.JoinRequest,
@@ -29,6 +30,8 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   if (protocol !== peerProtocol) {
     throw new PeerRefusedError(`this node speaks protocol ${peerProtocol}, the caller ${protocol}`);
   }
+  const tooOld = findOldRelease('the joining node', request.maxClusterVersion);
+  if (tooOld !== undefined) throw new PeerRefusedError(tooOld);
   const { name, nodeId, peerAddress, grpcAddress, replaces } = request;
   if (name === '' || name.length > nameBytesMax) {
     throw new PeerProtocolError('the node name is missing or too long');
@@ -41,7 +44,6 @@ export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
     ...request,
     nodeId,
     replaces: replaces || undefined,
-    maxClusterVersion: versionFromWire(request.maxClusterVersion),
     ...(autoHeal && { autoHeal: true }),
     ...(isUnasked && { isUnasked: true }),
     ...(replica && { replica: locationFromWire(replica) }),

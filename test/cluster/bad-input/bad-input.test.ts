@@ -293,11 +293,7 @@ describe('a caller on the peer port', () => {
     ],
     ['another target node', { to: asNodeId(unknownId) }, /the caller wants feed/],
     ['another protocol', { protocol: 9 }, /this node speaks protocol 1, the caller 9/],
-    [
-      'an older build with another election timeout',
-      { electionTimeoutMs: 7, maxClusterVersion: 2 },
-      /500 ms, that of the caller 7 ms; it must be/,
-    ],
+    ['an old release', { maxClusterVersion: 5 }, /runs a release before 0.6.0/],
   ] as const)('whose handshake names %s is refused', async (_name, change, message) => {
     for (const [path, encode] of [
       [methods.exchange, encodeExchangeHandshake],

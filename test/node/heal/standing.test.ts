@@ -6,12 +6,10 @@ import type { StreamHandlers } from '../../../rpc/peer/channel.ts';
 import { SimDisk } from '../../../verify/sim/disk/sim-disk.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-// As releases 0.1.0 to 0.4.0 word them.
 const setBack =
   'this node has seen start 5 of a, but the caller reports start 4; its disk was set back to an older copy, so it must be removed and added as a new member';
 const removed =
   'the caller a was removed from cluster c; it can rejoin only with an empty data directory';
-const noVote = '; but this node has no vote, so the voters decide';
 
 test.each([
   ['ROLLED_BACK', 'any words', { abstains: true }],
@@ -19,10 +17,6 @@ test.each([
   ['UNCONFIRMED', setBack, {}],
   ['INCOMPATIBLE', removed, {}],
   ['OF_A_LATER_RELEASE', setBack, {}],
-  [undefined, setBack, { abstains: true }],
-  [undefined, removed, { isRemoved: true }],
-  [undefined, setBack + noVote, {}],
-  [undefined, removed + noVote, {}],
   [undefined, 'any words', {}],
 ])('the reason %s with "%s" leads to %j', async (refusal, reason, expected) => {
   const clock = new ManualClock();

@@ -11,7 +11,7 @@ import type { HttpResponse, HttpHandler, HttpRequest } from '../../../rpc/http/h
 import { outcomeUnknownText, stoppingText } from '../../../rpc/kvconnect/failures.ts';
 import { holdMs } from '../../../rpc/kvconnect/limits.ts';
 import { CorruptionError } from '../../../storage/errors.ts';
-import { startKvNode } from '../../support/rpc/kv-node.ts';
+import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { bytesValue, FakeGateway, keyOf } from '../grpc/fake-gateway.ts';
 import {
@@ -307,6 +307,7 @@ describe('on a real node', () => {
       ].map(([path, body]) => collect(client(request(path as string, body as Uint8Array)))),
     );
     await node.clock.advance(2000);
+    await raiseVersion(node);
     expect((await node.run(responses)).map(({ status }) => status)).toEqual([200, 200]);
   });
 

@@ -71,7 +71,7 @@ class World {
         grpcAddress: `${name}:4512`,
         clusterId,
         electionTimeoutMs: 500,
-        maxClusterVersion: 2,
+        maxClusterVersion: 6,
       };
     },
     adopt: async (address, decision) => {
@@ -322,7 +322,7 @@ describe('over gRPC', () => {
       nodeId: nodeId(2),
       grpcAddress: '127.0.0.1:4500',
       electionTimeoutMs: 500,
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
     };
     expect(await calls.hello(address)).toEqual({ ...empty, clusterId: undefined });
     const made = decisionFor(clusterA);

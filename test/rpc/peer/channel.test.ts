@@ -30,7 +30,7 @@ afterEach(() => {
 function handshake(clusterId = clusterA): Uint8Array {
   const rest = {
     protocol: 1,
-    maxClusterVersion: 2,
+    maxClusterVersion: 6,
     incarnation: 1,
     electionTimeoutMs: 500,
     peerAddress: 'h:1',
@@ -66,7 +66,7 @@ describe('a stream', () => {
     ['REMOVED', peer, { isRemoved: () => true }],
     ['UNCONFIRMED', peer, { isRemoved: () => true, hasVote: () => false }],
     ['MISDIRECTED', nodeId(3), {}],
-    ['INCOMPATIBLE', peer, { clusterVersion: () => 3 }],
+    ['INCOMPATIBLE', peer, { clusterVersion: () => 7 }],
   ])('that is refused carries the reason %s', async (refusal, id, cluster) => {
     const server = await startPeer({ id, cluster });
     toClose.push(server);
@@ -205,7 +205,11 @@ describe('a call', () => {
     const self = { name: 'n1', peerAddress: 'h:2', grpcAddress: 'h:1' };
     const members = new Map([[peer, self]]);
     const membership = membershipCodec.encode({ voters: [peer], learners: [], members });
-    const bytes = wire.AdoptRequest.encode({ clusterId: clusterB, membership }).finish();
+    const bytes = wire.AdoptRequest.encode({
+      clusterId: clusterB,
+      membership,
+      recipient: 'n1',
+    }).finish();
     const request = { address, method: peerMethods.adopt, bytes, timeoutMs: 5000 };
     await expect(callPeer(request, systemClock)).rejects.toThrow(PeerRefusedError);
   });

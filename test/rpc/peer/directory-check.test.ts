@@ -37,7 +37,7 @@ async function check(
       grpcAddress: 'h:1',
       clusterId: clusterId === 'none' ? undefined : clusterId,
       electionTimeoutMs: 500,
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
     };
   };
   await requireSameCluster(

@@ -12,7 +12,7 @@ import { ManualClock } from '../../support/manual-clock.ts';
 
 const handshake = {
   protocol: 1,
-  maxClusterVersion: 2,
+  maxClusterVersion: 6,
   clusterId: asClusterId('0123456789abcdef0123456789abcdef'),
   from: asNodeId('00000000000000a1'),
   to: asNodeId('00000000000000a2'),

@@ -5,7 +5,7 @@ import { clusterA, clusterB, nodeId } from '../../support/rpc/peer-nodes.ts';
 
 const good = {
   protocol: 1,
-  maxClusterVersion: 2,
+  maxClusterVersion: 6,
   clusterId: clusterA,
   from: nodeId(1),
   to: nodeId(2),
@@ -17,8 +17,7 @@ const good = {
 const context = {
   nodeId: nodeId(2),
   clusterId: clusterA,
-  electionTimeoutMs: 500,
-  clusterVersion: () => 2,
+  clusterVersion: () => 6,
   isRemoved: (id: string): boolean => id === nodeId(9),
 };
 
@@ -35,16 +34,36 @@ test.each([
   [{ to: nodeId(3) }, `this node is ${nodeId(2)}, the caller wants ${nodeId(3)}`],
   [{ from: nodeId(9) }, `the caller ${nodeId(9)} was removed from cluster ${clusterA}`],
   [{ from: nodeId(2) }, `it is ${nodeId(2)}, which is this node`],
-  [{ maxClusterVersion: 1 }, 'the cluster version is 2, and the node supports at most 1'],
-  [{ electionTimeoutMs: 900 }, 'this node is 500 ms, that of the caller 900 ms'],
 ])('%j is refused with both sides named', (change, expected) => {
   expect(
     new HandshakeChecker(new Map()).findRejection({ ...good, ...change }, context)?.message,
   ).toContain(expected);
 });
 
-test('a peer that supports cluster version 3 may have another election timeout (Q-13)', () => {
-  const handshake = { ...good, maxClusterVersion: 3, electionTimeoutMs: 900 };
+test.each([0, 5])(
+  'a release of version %i is refused, also by a new node, which stores nothing',
+  (version) => {
+    const checker = new HandshakeChecker(new Map());
+    const handshake = { ...good, maxClusterVersion: version };
+    expect(checker.findRejection(handshake, { ...context, clusterVersion: () => 1 })).toEqual({
+      reason: 'INCOMPATIBLE',
+      message: expect.stringMatching(
+        /h:1 runs a release before 0.6.0.*stop all nodes.*rolling upgrade to release 0.6.0/,
+      ),
+    });
+    expect(checker.takeChangedStarts()).toBeUndefined();
+  },
+);
+
+test('a peer below the cluster version is refused', () => {
+  expect(
+    new HandshakeChecker(new Map()).findRejection(good, { ...context, clusterVersion: () => 7 })
+      ?.message,
+  ).toContain('the cluster version is 7, and the node supports at most 6');
+});
+
+test('a peer may have another election timeout (Q-13)', () => {
+  const handshake = { ...good, electionTimeoutMs: 900 };
   expect(new HandshakeChecker(new Map()).findRejection(handshake, context)).toBeUndefined();
 });
 

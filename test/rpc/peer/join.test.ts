@@ -22,7 +22,7 @@ const self = {
   grpcAddress: 'h:2',
   staysLearner: false,
   replaces: undefined,
-  maxClusterVersion: 2,
+  maxClusterVersion: 6,
   electionTimeoutMs: 500,
 };
 const joined = {

@@ -205,7 +205,7 @@ describe('reconnecting', () => {
     link.start();
     const reason = `this node is ${nodeId(3)}, the caller wants ${route.to}`;
     for (let attempt = 1; attempt <= 8; attempt += 1) {
-      dials.at(-1)?.onEnd({ kind: 'refused', reason });
+      dials.at(-1)?.onEnd({ kind: 'refused', reason, refusal: 'MISDIRECTED' });
       await clock.advance(500);
       expect(dials).toHaveLength(attempt + 1);
     }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { PeerProtocolError } from '../../../api/index.ts';
 import { asClusterId, asNodeId } from '../../../base/brand.ts';
-import { UnknownMethodError } from '../../../rpc/peer/channel.ts';
 import { fetchRecord, serveRecord } from '../../../rpc/peer/record-fetch.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -27,11 +26,4 @@ test('a node of another cluster, or a malformed response, counts as no response'
   expect(await ask((bytes) => serveRecord(bytes, other))).toBeUndefined();
   expect(await ask(() => Uint8Array.of(255))).toBeUndefined();
   expect(() => serveRecord(Uint8Array.of(255), other)).toThrow(PeerProtocolError);
-});
-
-test('an older peer has no copy, but a state to rebuild from', async () => {
-  const copy = await ask(() => {
-    throw new UnknownMethodError('unknown method');
-  });
-  expect(copy).toEqual({ stored: undefined, index: 0, isHealthy: true });
 });

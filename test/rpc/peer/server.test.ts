@@ -28,7 +28,7 @@ const paths = {
 const handshake = framed(
   encodeExchangeHandshake({
     protocol: 1,
-    maxClusterVersion: 2,
+    maxClusterVersion: 6,
     clusterId: clusterA,
     from: peer,
     to: me,

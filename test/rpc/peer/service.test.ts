@@ -39,7 +39,7 @@ import {
 const [me, peer] = [nodeId(2), nodeId(1)];
 const handshake: Handshake = {
   protocol: 1,
-  maxClusterVersion: 2,
+  maxClusterVersion: 6,
   clusterId: clusterA,
   from: peer,
   to: me,
@@ -63,7 +63,7 @@ function setUp(change: Partial<PeerServiceDeps> = {}, part: Partial<LocalCluster
   const cluster: LocalCluster = {
     clusterId: clusterA,
     electionTimeoutMs: 500,
-    clusterVersion: () => 2,
+    clusterVersion: () => 6,
     isRemoved: (id) => id === nodeId(9),
     onContact: () => undefined,
     watchWrite: () => undefined,
@@ -79,7 +79,7 @@ function setUp(change: Partial<PeerServiceDeps> = {}, part: Partial<LocalCluster
       nodeId: me,
       name: 'n2',
       grpcAddress: '127.0.0.1:4523',
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
       electionTimeoutMs: 500,
     },
     {
@@ -326,6 +326,7 @@ describe('adoption', () => {
       clusterId,
       membership: membershipCodec.encode(whole),
       stampedAtMs: 5,
+      recipient: 'n2',
     }).finish();
 
   test('stores the decision once, despite concurrent and repeated requests', async () => {

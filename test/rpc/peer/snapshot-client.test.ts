@@ -35,7 +35,7 @@ function startTransfer(texts: readonly string[], overrides: Partial<SnapshotSour
     {
       handshake: {
         protocol: 1,
-        maxClusterVersion: 2,
+        maxClusterVersion: 6,
         clusterId: clusterA,
         from: nodeId(1),
         to: nodeId(2),

@@ -218,7 +218,7 @@ test('a peer that is not a member yet is redialed promptly', async () => {
   const cluster = {
     clusterId: clusterA,
     electionTimeoutMs: 500,
-    clusterVersion: () => 2,
+    clusterVersion: () => 6,
     isRemoved: () => false,
     onContact: () => undefined,
     watchWrite: () => undefined,

@@ -13,7 +13,7 @@ import {
 import { readKeySet } from '../../../rpc/index.ts';
 import { IssuerKeys, keyRefreshMs } from '../../../service/access/issuer-keys.ts';
 import { SignedTokens } from '../../../service/access/signed-tokens.ts';
-import { clusterVersionOf, decodeCommand, encodeCommand } from '../../../storage/index.ts';
+import { decodeCommand, encodeCommand } from '../../../storage/index.ts';
 import { decodeKeyRing, mergeKeyRings } from '../../../storage/kv/catalog/key-ring.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { CatalogFixture, tokenIdOf } from '../../support/rpc/catalog-fixture.ts';
@@ -479,8 +479,6 @@ test('the issuers of a database share a bound, and a refresh beyond the bound is
     'limit',
     'done',
   ]);
-  const versionOf = (count) => clusterVersionOf({ kind: 'changeIssuer', action: action(count) });
-  expect([versionOf(400), versionOf(1500)]).toEqual([5, 6]);
   provider.fetchKeys.mockResolvedValue(manyKeys(2000));
   await clock.advance(4 * keyRefreshMs);
   expect(keys.failures).toMatchObject([{ reason: expect.stringContaining('fewer old keys') }]);

@@ -16,11 +16,11 @@ function leader() {
   const clock = new ManualClock();
   const world = {
     term: asTerm(1) as Term | undefined,
-    current: 1,
-    allowed: 2,
-    ceiling: 5,
+    current: 6,
+    allowed: 7,
+    ceiling: 7,
     membershipIndex: 1,
-    peers: new Map(['b', 'c'].map((name) => [name, { nodeId: idOf(name), maxClusterVersion: 2 }])),
+    peers: new Map(['b', 'c'].map((name) => [name, { nodeId: idOf(name), maxClusterVersion: 7 }])),
     duringHello: (): void => undefined,
     helloCount: 0,
     audited: [] as unknown[],
@@ -57,7 +57,7 @@ function leader() {
     await clock.advance(1000);
     await nextTurn();
   };
-  return { world, keeper, round, members };
+  return { world, keeper, round, members, clock };
 }
 
 type World = ReturnType<typeof leader>['world'];
@@ -75,11 +75,11 @@ test('the version is raised once when all members support it, and polling then s
   await round();
   await round();
   expect(world.proposals.map(({ command }) => command)).toEqual([
-    { kind: 'raiseClusterVersion', term: 1, version: 2 },
+    { kind: 'raiseClusterVersion', term: 1, version: 7 },
   ]);
   // An old build must not join while the entry is being committed.
-  expect(keeper.required).toBe(2);
-  world.current = 2;
+  expect(keeper.required).toBe(7);
+  world.current = 7;
   world.proposals[0]?.settle({ kind: 'committed' });
   await round();
   expect(world).toMatchObject({ helloCount: 2, proposals: { length: 1 } });
@@ -87,7 +87,7 @@ test('the version is raised once when all members support it, and polling then s
     {
       action: 'version.raise',
       actor: { kind: 'node' },
-      arguments: { version: 2 },
+      arguments: { version: 7 },
       outcome: 'done',
     },
   ]);
@@ -96,14 +96,14 @@ test('the version is raised once when all members support it, and polling then s
 test.each<[string, (world: World) => unknown]>([
   [
     'a member runs an old build',
-    (w) => w.peers.set('c', { nodeId: idOf('c'), maxClusterVersion: 1 }),
+    (w) => w.peers.set('c', { nodeId: idOf('c'), maxClusterVersion: 6 }),
   ],
   ['a member does not respond', (w) => w.peers.delete('c')],
   [
     'another node responds for a member',
-    (w) => w.peers.set('c', { nodeId: idOf('d'), maxClusterVersion: 2 }),
+    (w) => w.peers.set('c', { nodeId: idOf('d'), maxClusterVersion: 7 }),
   ],
-  ['the leader is held back', (w) => (w.allowed = 1)],
+  ['the leader is held back', (w) => (w.allowed = 6)],
   [
     'the membership changes meanwhile',
     (w) => (w.duringHello = () => void (w.membershipIndex += 1)),
@@ -119,24 +119,36 @@ test.each<[string, (world: World) => unknown]>([
   await round();
   await round();
   expect(world.proposals).toEqual([]);
-  expect(keeper.required).toBe(1);
+  expect(keeper.required).toBe(6);
   Object.assign(world, before);
   await round();
   expect(world.proposals).toHaveLength(1);
 });
 
-test('the version rises in steps, to what the oldest member supports', async () => {
+test('below version 6 the leader rises at once, whatever the members and the ceiling say', async () => {
   const { world, round } = leader();
-  world.allowed = 3;
-  world.peers.set('b', { nodeId: idOf('b'), maxClusterVersion: 3 });
+  Object.assign(world, { current: 3, ceiling: 3 });
+  world.peers.clear();
   await round();
-  world.current = 2;
+  expect(world).toMatchObject({ helloCount: 0, proposals: [{ command: { version: 6 } }] });
+});
+
+test('the rise to version 7 follows the rise to 6 without a pause', async () => {
+  const { world, round, clock } = leader();
+  world.current = 1;
+  await round();
+  world.current = 6;
   world.proposals[0]?.settle({ kind: 'committed' });
+  await clock.advance(0);
+  expect(world.proposals).toMatchObject([{ command: { version: 6 } }, { command: { version: 7 } }]);
+});
+
+test.each([6, 7])('a sole member rises to its ceiling %i with one entry', async (ceiling) => {
+  const { world, round, members } = leader();
+  Object.assign(world, { current: 1, ceiling });
+  for (const name of ['b', 'c']) members.delete(idOf(name));
   await round();
-  expect(world.proposals).toMatchObject([{ command: { version: 2 } }]);
-  world.peers.set('c', { nodeId: idOf('c'), maxClusterVersion: 3 });
-  await round();
-  expect(world.proposals[1]).toMatchObject({ command: { version: 3 } });
+  expect(world.proposals).toMatchObject([{ command: { version: ceiling } }]);
 });
 
 test('a proposal that was not applied is repeated', async () => {
@@ -161,10 +173,10 @@ test('a follower does not poll until it becomes the leader', async () => {
 
 test('the version stays at its ceiling, and follows the ceiling', async () => {
   const { world, round } = leader();
-  world.ceiling = 1;
+  world.ceiling = 6;
   await round();
   expect(world.proposals).toEqual([]);
-  world.ceiling = 5;
+  world.ceiling = 7;
   await round();
-  expect(world.proposals).toMatchObject([{ command: { version: 2 } }]);
+  expect(world.proposals).toMatchObject([{ command: { version: 7 } }]);
 });

@@ -67,7 +67,7 @@ function makeGateway(readObstacle?: string) {
         get appliedIndex() {
           return asLogIndex(state.applied);
         },
-        clusterVersion: 2,
+        clusterVersion: 6,
         mustAwaitReclaim: () => state.isReclaimBehind,
         findBlob: () => undefined,
         readBlobChunk: () => undefined,
@@ -471,7 +471,7 @@ describe('a command that a peer forwards', () => {
 
   it('is not proposed before its cluster version (N-9)', async () => {
     const { gateway, proposals } = makeGateway();
-    const bytes = encodeCommand({ kind: 'dropIndex', database: 0, name: 'a' });
+    const bytes = encodeCommand({ kind: 'releaseQueues', database: 0 });
     const outcome = await gateway.proposeForwarded(asTerm(5), bytes);
     expect(outcome).toMatchObject({ kind: 'refused', code: 'UPGRADE_REQUIRED' });
     expect(proposals).toEqual([]);

@@ -5,7 +5,6 @@ import type { KeyPart, Mutation } from '../../../api/model/index.ts';
 import { asTerm } from '../../../base/brand.ts';
 import { ViewEndedError } from '../../../storage/errors.ts';
 import {
-  clusterVersionOf,
   countCheckOf,
   decodeCommandResult,
   encodeCommand,
@@ -395,11 +394,10 @@ describe('the verdict', () => {
     ).toMatchObject(committed);
   });
 
-  test('needs cluster version 4, and leaves the entries out of the log', async () => {
+  test('leaves the entries out of the log', async () => {
     await leader.write(commitOf([], ...many(1000, (id) => setUser(id, { room: 1 }))));
     const own = await checking(room);
     expect(await leader.write(own)).toMatchObject(committed);
-    expect(clusterVersionOf(own)).toBe(4);
     expect(
       leader.node.log.writes.flatMap(({ entries }) => entries).at(-1)?.command.length,
     ).toBeLessThan(150);

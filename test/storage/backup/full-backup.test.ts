@@ -51,7 +51,7 @@ async function recordsOf(
 
 /** Creates the databases 1 and 2, and gives the `filled` ones every kind of record, at the same indexes each time. */
 async function history(filled: readonly number[]) {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   for (const number of [1, 2])
     driven.apply({
       kind: 'createDatabase',
@@ -148,7 +148,7 @@ test('an unknown database is refused', async () => {
 });
 
 test('a backup keeps its state while writes evict other views, and rests only while they arrive', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   await driven.machine.close();
   driven.machine = await openMachine(new MemoryDirectory(), immediateClock, {
     pinnedBytesMax: 16 * blockBytes,

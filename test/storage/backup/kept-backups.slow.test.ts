@@ -91,7 +91,7 @@ test("the size of a state includes what is only in LevelDB's log", async () => {
 
 async function setUp() {
   const [root, clock] = [temporaryDirectory(), new TurningClock()];
-  const driven = await DrivenMachine.open(await openLevelDirectory(root));
+  const driven = await DrivenMachine.openOld(await openLevelDirectory(root));
   const { machine } = driven;
   onTestFinished(async () => await machine.close());
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });

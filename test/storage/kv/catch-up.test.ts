@@ -23,7 +23,7 @@ function elect(group: DrivenMachine, day: number): void {
 
 /** Returns a group on `day`, whose last election was on day 0. */
 async function openOn(day: number): Promise<DrivenMachine> {
-  const group = await DrivenMachine.open();
+  const group = await DrivenMachine.openOld();
   group.apply({ kind: 'raiseClusterVersion', term, version: 5 });
   elect(group, 0);
   group.now = timeOf(day);
@@ -37,7 +37,7 @@ const arrivals = {
     return 0;
   },
   async load(group: DrivenMachine): Promise<number> {
-    const [source, floor] = [await DrivenMachine.open(), group.now * 1024];
+    const [source, floor] = [await DrivenMachine.openOld(), group.now * 1024];
     source.commit(setOf(['a'], bytesValue(1)));
     const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
     for await (const { action } of readForLoad(source.machine, 0, { floor })) actions.push(action);

@@ -1,13 +1,6 @@
 import { expect, test } from 'vitest';
-import { versionFor } from '../../../api/model/index.ts';
 import { asSlot } from '../../../base/brand.ts';
-import {
-  clusterVersionOf,
-  findCommandProblem,
-  readImportRecord,
-  storesMore,
-} from '../../../storage/index.ts';
-import { featuresToMove } from '../../../storage/kv/load/load-version.ts';
+import { findCommandProblem, readImportRecord, storesMore } from '../../../storage/index.ts';
 import { SizeScan } from '../../../storage/kv/usage/size-scan.ts';
 import { isValidRecord } from '../../../storage/kv/validation/record-checks.ts';
 import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
@@ -78,13 +71,6 @@ test('a full database refuses a new or larger record, until one is deleted', asy
   ]);
   expect([set('a', ''), set('b', 'new')]).toEqual(['importRecordSet', 'importRecordSet']);
   expect([storesMore(setOf('a', 'one')), storesMore(setOf('a', ''))]).toEqual([true, false]);
-});
-
-test('the command, and a move of its record, need cluster version 6', () => {
-  expect([
-    clusterVersionOf(setOf('a', '')),
-    versionFor(featuresToMove('c\0\0\0\0a', 'YQ')),
-  ]).toEqual([6, 6]);
 });
 
 test.each([

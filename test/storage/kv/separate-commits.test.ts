@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
 import { asLogIndex } from '../../../base/brand.ts';
-import { fingerprintOf } from '../../../base/byte-arrays.ts';
-import { clusterVersionOf } from '../../../storage/kv/commands/table.ts';
 import { MemoryEngine } from '../../../storage/engine/memory-engine.ts';
 import type { AtomicCommand, Command } from '../../../storage/kv/model/command.ts';
 import { encodeKey, formatVersionstamp, type Mutation } from '../../../api/model/index.ts';
@@ -99,11 +97,4 @@ test('the state hash of separate commits has a fixed value (H-1)', async () => {
   );
   expect(machine.hashAt(asLogIndex(3))).toBe('d4e259afa726cd2d');
   await machine.close();
-});
-
-test('a repeated key or an expiry needs cluster version 5, and a shared fingerprint does not', () => {
-  const [a, b] = [set('k57593'), set('k80858')];
-  expect(fingerprintOf(a.key)).toBe(fingerprintOf(b.key));
-  const batches = [[a, b], [a, b, remove('k57593')], [expiring('a')]];
-  expect(batches.map((batch) => clusterVersionOf(separately(...batch)))).toEqual([1, 5, 5]);
 });

@@ -12,7 +12,7 @@ const onFatal = (error: unknown) => expect.unreachable(String(error));
 
 /** Each step of a scan takes `stepMs`. */
 async function open({ isOnDemand = false, stepMs = 0 } = {}) {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   driven.apply({ kind: 'createDatabase', id: '11111111-1111-4111-8111-111111111111', name: 'a' });
   const clock = new ManualClock();

@@ -33,7 +33,7 @@ export function hashOf(token: string): string {
 
 export class CatalogFixture {
   catalog = new Catalog();
-  clusterVersion = 2;
+  clusterVersion = 6;
   readonly stored = new Map<string, unknown>();
   #index = 0;
 

@@ -150,7 +150,7 @@ export class ForwardingWorld {
   #leadership = initialLeadership;
   readonly #state = {
     appliedIndex: asLogIndex(0),
-    clusterVersion: 1,
+    clusterVersion: 6,
     quotaOf: () => ({ writesPerSecond: 0 }),
   };
   #isInstalling = false;

@@ -1,4 +1,5 @@
 /** An in-process single-node cluster: real Raft, gateway and state machine over an in-memory log, clock and disk. */
+import { oldestClusterVersion } from '../../../api/model/index.ts';
 import { asWallMs } from '../../../base/brand.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import {
@@ -31,8 +32,11 @@ export type KvNode = {
   readonly run: <T>(promise: T | Promise<T>) => Promise<T>;
 };
 
-/** Starts the node and lets it become leader, unless `leads` is false. */
-export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
+/** Starts the node, and unless `leads` is false, lets it become leader and rise to `version`. */
+export async function startKvNode({
+  leads = true,
+  version = oldestClusterVersion,
+} = {}): Promise<KvNode> {
   const clock = new ManualClock();
   const members = new Map([[alone, { name: 'n1', peerAddress: 'h:1', grpcAddress: 'g:1' }]]);
   const membership: Membership = { voters: [alone], learners: [], members };
@@ -102,11 +106,17 @@ export async function startKvNode({ leads = true } = {}): Promise<KvNode> {
     if (!settled.isDone) throw new Error('the promise does not settle unless time passes');
     return await result;
   };
-  return { clock, gateway, raft: node, machine, log, directory, fatal, run };
+  const started = { clock, gateway, raft: node, machine, log, directory, fatal, run };
+  if (leads) await raiseVersion(started, version);
+  return started;
 }
 
 /** Raises the leader's cluster version. */
-export async function raiseVersion({ raft, run }: KvNode, version = 2): Promise<void> {
+export async function raiseVersion(
+  { raft, run, machine }: KvNode,
+  version = oldestClusterVersion,
+): Promise<void> {
+  if (machine.clusterVersion >= version) return;
   const { term } = raft.status();
   const command = encodeCommand({ kind: 'raiseClusterVersion', term, version });
   await run(new Promise((resolve) => raft.proposeInternal(term, command, resolve)));

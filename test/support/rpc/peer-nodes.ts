@@ -103,7 +103,7 @@ export function makePeerService(options: PeerOptions): PeerService {
   const cluster: LocalCluster = {
     clusterId: clusterA,
     electionTimeoutMs: 500,
-    clusterVersion: () => 2,
+    clusterVersion: () => 6,
     isRemoved: () => false,
     onContact: () => undefined,
     watchWrite: () => undefined,
@@ -119,7 +119,7 @@ export function makePeerService(options: PeerOptions): PeerService {
       nodeId: options.id,
       name: options.name ?? 'n1',
       grpcAddress: '127.0.0.1:4500',
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
       electionTimeoutMs: 500,
     },
     {

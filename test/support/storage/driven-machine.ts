@@ -21,12 +21,20 @@ export class DrivenMachine {
     this.directory = directory;
   }
 
-  /** Opens `directory` at cluster version 2. */
-  static async open(directory: EngineDirectory = new MemoryDirectory()): Promise<DrivenMachine> {
+  /** Opens `directory`. An empty one rises to `version`. */
+  static async open(
+    directory: EngineDirectory = new MemoryDirectory(),
+    version = 6,
+  ): Promise<DrivenMachine> {
     const driven = new DrivenMachine(await openMachine(directory, immediateClock), directory);
     if (driven.machine.lastApplied === 0)
-      driven.apply({ kind: 'raiseClusterVersion', term, version: 2 });
+      driven.apply({ kind: 'raiseClusterVersion', term, version });
     return driven;
+  }
+
+  /** Opens `directory` at cluster version 2, for the rules that only old logs reach. */
+  static async openOld(directory?: EngineDirectory): Promise<DrivenMachine> {
+    return await DrivenMachine.open(directory, 2);
   }
 
   apply(command: Command): CommandResult | undefined {

@@ -53,7 +53,7 @@ export function signingKeyOf(
 }
 
 export async function openEmpty(): Promise<DrivenMachine> {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   return driven;
 }

@@ -19,7 +19,7 @@ const tooLarge = Buffer.from([0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x
 test('a handshake round-trips', () => {
   const handshake = {
     protocol: 1,
-    maxClusterVersion: 2,
+    maxClusterVersion: 6,
     clusterId: clusterA,
     from: nodeId(1),
     to: nodeId(2),

@@ -18,7 +18,7 @@ const request: JoinRequest = {
   grpcAddress: 'host:4543',
   staysLearner: false,
   replaces: undefined,
-  maxClusterVersion: 2,
+  maxClusterVersion: 6,
   electionTimeoutMs: 500,
 };
 const { membership } = snapshotMeta(1).membership;

@@ -187,7 +187,7 @@ describe('messages', () => {
     const handshake = {
       ...route,
       protocol: 1,
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
       clusterId: clusterA,
       incarnation: 7,
       electionTimeoutMs: 500,

@@ -22,7 +22,7 @@ const requests: readonly SnapshotRequest[] = [
     kind: 'handshake',
     handshake: {
       protocol: 1,
-      maxClusterVersion: 2,
+      maxClusterVersion: 6,
       clusterId: clusterA,
       from: nodeId(1),
       to: nodeId(2),

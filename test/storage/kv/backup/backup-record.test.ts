@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { asLogIndex, asTerm } from '../../../../base/brand.ts';
-import { clusterVersionOf, decodeCommand, encodeCommand } from '../../../../storage/index.ts';
+import { decodeCommand, encodeCommand } from '../../../../storage/index.ts';
 import type { Command } from '../../../../storage/index.ts';
 import {
   decodeBackupState,
@@ -66,10 +66,6 @@ function started(): BackupRecord {
   record.record({ kind: 'recordBackup', term: asTerm(1), setAt: asLogIndex(1), progress }, at(2));
   return record;
 }
-
-test('the setting needs cluster version 2', () => {
-  expect(clusterVersionOf({ kind: 'setBackup', setting })).toBe(2);
-});
 
 test('a repeated setting changes nothing, and only another target resets the progress', () => {
   const record = started();

@@ -21,7 +21,7 @@ const chunks = [
 const setBlob = (blob: number, bytes = 3003): Mutation => ({ kind: 'setBlob', key, blob, bytes });
 
 async function withBlob() {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const blob = driven.upload(chunks);
   expect(driven.commit(setBlob(blob))?.kind).toBe('committed');
   return { driven, blob };
@@ -44,7 +44,7 @@ test('the header is a value that V8 reads', async () => {
 });
 
 test('a blob is invisible until it is stored, and then survives time and a restart', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const blob = driven.upload(chunks);
   expect([driven.machine.findBlob(0, key), driven.machine.readBlobChunk(0, blob, 0)]).toEqual([
     undefined,
@@ -60,7 +60,7 @@ test('a blob is invisible until it is stored, and then survives time and a resta
 });
 
 test('chunks may come in any order and twice, but not with other bytes or beyond the limits', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const blob = driven.upload([]);
   const write = (chunk: number, data: Uint8Array) =>
     driven.apply({ kind: 'writeBlob', database: 0, blob, chunk, data });
@@ -85,7 +85,7 @@ test('chunks may come in any order and twice, but not with other bytes or beyond
 });
 
 test('an upload belongs to one database and goes to one key', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({
     kind: 'createDatabase',
     id: '01234567-89ab-4cde-8f01-000000000001',
@@ -107,7 +107,7 @@ test('an upload belongs to one database and goes to one key', async () => {
 });
 
 test('an upload that is aborted or stays idle leaves nothing, and a write keeps it alive', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'abortBlob', database: 0, blob: driven.upload(chunks) });
   expect(await driven.storedKeys('b')).toEqual([]);
   const blob = driven.upload(chunks);
@@ -156,7 +156,7 @@ test('a blob that replaces another frees only the old one', async () => {
 });
 
 test('a dropped database frees its blobs', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const id = '01234567-89ab-4cde-8f01-000000000001';
   driven.apply({ kind: 'createDatabase', id, name: 'other' });
   driven.apply(atomic({ database: 1, mutations: [setBlob(driven.upload(chunks, 1))] }));
@@ -179,7 +179,7 @@ test('a blob stays with its key when the expiry changes, and is never removed wh
 });
 
 test('an inline blob keeps its chunks in step with its expiry, and loses them to an uploaded blob', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const chunkKey = ['file', 'kvorum.blob', 0];
   driven.commit(setOf(['file'], bytesValue(1)), setOf(chunkKey, bytesValue(2)));
   driven.commit({ kind: 'setExpiry', key, expiry: { kind: 'at', ms: 2 ** 45 } });
@@ -196,7 +196,7 @@ const chunkEntries = ({ machine }: DrivenMachine) =>
   inlineChunkKeys(key).filter((chunkKey) => machine.get(0, chunkKey) !== undefined).length;
 
 test('from version 6, an inline blob is stored as uploaded, in place of any earlier blob', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
   driven.commit(...inlineBlobOf(key, 200_000));
   expect([chunkEntries(driven), driven.machine.findBlob(0, key)]).toEqual([4, undefined]);
@@ -215,7 +215,7 @@ test.each([
   ['a small blob come from the cache', 2, 0],
   ['a large blob stay out of the cache', 3, 1],
 ])('the chunks of %s', async (_, count, lookups) => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   const data = Buffer.alloc(uploadedBlob.chunkBytesMax, 7);
   const blob = driven.upload(Array.from({ length: count }, () => data));
   driven.commit(setBlob(blob, count * data.length));
@@ -245,7 +245,7 @@ test('only the exact keys of the inline layout are recognized', async () => {
 });
 
 test('an inline blob leaves nothing if it expires, or if its check fails', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   driven.commit(...inlineBlobOf(key, 9, { expiry: { kind: 'in', ms: 0 } }));
   const checks = [{ key, versionstamp: new Uint8Array(10) }];
@@ -260,7 +260,7 @@ test.each<[string, number, Partial<Mutation>]>([
   ['another key', 11, { key: encodeKey(['other']) }],
   ['no header', 0, { value: bytesValue(1) }],
 ])('a commit with %s is stored as it is', async (_, position, change) => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   const mutations = inlineBlobOf(key, 9);
   driven.commit(...mutations.with(position, { ...mutations[position], ...change }));

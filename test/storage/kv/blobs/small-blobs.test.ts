@@ -16,7 +16,7 @@ const key = encodeKey(['file']);
 const other = setOf(['file'], bytesValue(1));
 
 async function openAt(version: number): Promise<DrivenMachine> {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version });
   return driven;
 }

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { decodeWhere } from '../../../../api/model/index.ts';
-import { clusterVersionOf, decodeCommand, encodeCommand } from '../../../../storage/index.ts';
+import { decodeCommand, encodeCommand } from '../../../../storage/index.ts';
 import { replacementOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { signingKeyOf } from '../../../support/storage/every-record.ts';
@@ -17,7 +17,7 @@ const removal = (number, requestId = `removal ${number}`) => ({
 });
 
 async function open() {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   for (const n of [1, 2]) driven.apply({ kind: 'createDatabase', id: uuidOf(n), name: `db${n}` });
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
   const apply = (...commands) => commands.map((command) => driven.apply(command).outcome).join();
@@ -28,10 +28,6 @@ async function open() {
       .map((key) => [key, driven.machine.findStored(key)]);
   return { driven, apply, ids, records };
 }
-
-test('a change needs cluster version 4', () => {
-  expect([addition(1), removal(1)].map(clusterVersionOf)).toEqual([4, 4]);
-});
 
 test('a database has up to 10 keys, each id and each public key once', async () => {
   const { apply, ids } = await open();
@@ -97,7 +93,6 @@ test('a log with the rules of issuers gives the same outcomes and records (U-9)'
   expect(log.map((each) => Buffer.from(encodeCommand(each)).toString('base64'))).toEqual(
     golden.log,
   );
-  expect(log.map(clusterVersionOf)).toEqual([5, 6, 5, 5, 6, 6]);
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   expect(apply(...log)).toBe('done,done,limit,done,done,done');
   await driven.restart();

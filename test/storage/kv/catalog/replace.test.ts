@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { countOverdue, readForLoad, writeState, type Command } from '../../../../storage/index.ts';
 import { encodeKey } from '../../../../api/model/index.ts';
-import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { replacementOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, bytesValue, setOf } from '../../../support/storage/kv-fixture.ts';
@@ -19,7 +18,7 @@ const values = ({ machine } = driven) =>
   [0, 1, 2, 3, 4].map((database) => machine.get(database, key)?.value.bytes[0] ?? '-').join(' ');
 
 beforeEach(async () => {
-  driven = await DrivenMachine.open();
+  driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   for (const n of [1, 2]) driven.apply(create(n));
   for (const database of [0, 1, 2]) {
@@ -32,10 +31,6 @@ beforeEach(async () => {
   }
 });
 afterEach(async () => await driven.machine.close());
-
-test('it needs cluster version 3', () => {
-  expect(clusterVersionOf(replacementOf(0, 1, 3))).toBe(3);
-});
 
 test('later writes reach the new data, and dropping the old data leaves it alone', async () => {
   driven.apply(replacementOf(0, 1, 3));

@@ -4,7 +4,6 @@ import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import { decodeToken, encodeToken } from '../../../../storage/kv/catalog/catalog-record.ts';
 import { Catalog } from '../../../../storage/kv/catalog/catalog.ts';
 import { decodeCommand, encodeCommand } from '../../../../storage/kv/command-codec.ts';
-import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import type { CatalogCommand } from '../../../../storage/kv/model/catalog-command.ts';
 import { tokenKey } from '../../../../storage/kv/model/keyspace.ts';
 import { hashOf, tokenIdOf } from '../../../support/rpc/catalog-fixture.ts';
@@ -37,10 +36,9 @@ function setUp(tokensMax = 100) {
   return { catalog, stored, apply };
 }
 
-test('a scope survives the log and the record, and needs cluster version 3', () => {
+test('a scope survives the log and the record', () => {
   const command = { ...creation(1, 1_800_000_000_000, ['a', 'b\0']), salt: 'ab'.repeat(16) };
   expect(decodeCommand(encodeCommand(command))).toEqual(command);
-  expect(clusterVersionOf(command)).toBe(3);
   const { kind: _, ...fields } = command;
   for (const salt of [command.salt, undefined]) {
     const token = { ...fields, salt, createdAt: asWallMs(1), isRevoked: true } as const;

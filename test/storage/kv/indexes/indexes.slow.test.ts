@@ -49,7 +49,7 @@ const saying = (text: string): unknown => expect.stringContaining(text);
 
 /** With `first`, that index is ready. */
 async function open(first?: Partial<IndexDefinition>) {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   const create = (change: Partial<IndexDefinition> = {}, database = 0) =>
     driven.apply({ kind: 'createIndex', database, ...byEmail, ...change });

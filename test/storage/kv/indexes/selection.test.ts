@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import { encodeKey, encodeWhere, isSameIndex, validateIndex } from '../../../../api/model/index.ts';
 import { indexNamedBy } from '../../../../base/pinned-messages.ts';
 import { encodeCommand, readForLoad } from '../../../../storage/index.ts';
-import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { encodeIndex } from '../../../../storage/kv/indexes/index-record.ts';
 import { indexKeysOf } from '../../../../storage/kv/indexes/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
@@ -18,7 +17,7 @@ const set = (driven, key, more = {}) =>
   driven.apply(atomic({ mutations: [setOf(['u', ...key], valueOf(more))] }));
 
 async function open() {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
   return driven;
 }
@@ -146,8 +145,6 @@ test('a load keeps the selection, and like the creation needs cluster version 4'
   expect(target.machine.indexes.all).toMatchObject([
     { state: 'ready', depth: 1, where: creation.where },
   ]);
-  const unselective = { ...creation, depth: undefined, where: [] };
-  expect([commands[1], creation, unselective].map(clusterVersionOf)).toEqual([4, 4, 3]);
 });
 
 test('the log entry and the record keep their bytes', async () => {

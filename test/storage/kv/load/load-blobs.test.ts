@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { encodeKey, inlineBlob } from '../../../../api/model/index.ts';
-import { clusterVersionOf, findLoadProblem, readForLoad } from '../../../../storage/index.ts';
+import { findLoadProblem, readForLoad } from '../../../../storage/index.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 
 const id = '11111111-1111-4111-8111-111111111111';
@@ -68,18 +68,6 @@ test('small blobs load many at a time, keep their chunks, and go away with their
     target.now += 3_600_000;
   }
   expect(await target.storedKeys('b')).toEqual([]);
-});
-
-async function versionsOf(options) {
-  const actions = await actionsFor([[bytesOf(1, 1)], [bytesOf(1, 2)]], options);
-  return actions
-    .slice(2)
-    .map((action) => clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action }));
-}
-
-test('a step with many blobs needs cluster version 6, so an older cluster gets single chunks', async () => {
-  expect(await versionsOf({})).toEqual([6]);
-  expect(await versionsOf({ batchesBlobs: false })).toEqual([2, 2]);
 });
 
 test.each([true, false])(

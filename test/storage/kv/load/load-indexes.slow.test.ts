@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { encodeKey, type KeyPart, type LoadAction } from '../../../../api/model/index.ts';
 import { CorruptionError } from '../../../../storage/errors.ts';
 import {
-  clusterVersionOf,
   encodeRecords,
   findLoadProblem,
   readForLoad,
@@ -31,7 +30,7 @@ const valueOf = (value: unknown) => ({ encoding: 'v8', bytes: serialize(value) }
 const user = (key: KeyPart, value: unknown) => setOf(['users', key], valueOf(value));
 
 async function open() {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   return driven;
 }
@@ -232,9 +231,6 @@ test('an index stays ready if a page has too many pointers for one step', async 
 test('definitions must be valid, first, alone and free of conflicts, and pointers are refused', async () => {
   const index = await readyIndex();
   const [definition, entry] = [toDefinition(index), entryOf(['users', 1], { email: 1 })];
-  expect(clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action: stepOf(definition) })).toBe(
-    3,
-  );
   for (const action of [
     stepOf(definition, entry),
     stepOf([definition[0], 'x']),

@@ -4,7 +4,6 @@ import { loadDatabase } from '../../../../storage/backup/restore/index.ts';
 import { asLogIndex, asWallMs } from '../../../../base/brand.ts';
 import { OutcomeUnknownError } from '../../../../api/index.ts';
 import {
-  clusterVersionOf,
   countOverdue,
   decodeChunk,
   encodeDelivery,
@@ -30,7 +29,7 @@ const topic = 'mail';
 
 /** A default database with one of everything, and an entry that a tombstone hides. */
 async function openSource() {
-  const source = await DrivenMachine.open();
+  const source = await DrivenMachine.openOld();
   source.commit(
     setOf(['plain'], u64(7n)),
     setOf(['hidden'], bytesValue(1)),
@@ -80,7 +79,7 @@ function send(target: DrivenMachine, step: number, action: LoadAction) {
 
 /** Returns the target, and the number of the publishing step. */
 async function stage() {
-  const target = await DrivenMachine.open();
+  const target = await DrivenMachine.openOld();
   const actions = [
     { kind: 'begin', name: 'copy' } as const,
     ...(await actionsOf(await openSource())),
@@ -90,7 +89,7 @@ async function stage() {
 }
 
 test('a load whose every response is lost once, across restarts, copies everything once', async () => {
-  const [source, target] = [await openSource(), await DrivenMachine.open()];
+  const [source, target] = [await openSource(), await DrivenMachine.openOld()];
   let calls = 0;
   const client = {
     loadDatabase: async ({ step, action }: { step: number; action: LoadAction }) => {
@@ -201,12 +200,6 @@ test('change feeds see neither the load, nor a deadline that passes during it', 
   expect(target.machine.changes.read(range, asLogIndex(0))).toMatchObject({ commits: [] });
 });
 
-test('a load needs cluster version 2', () => {
-  expect(clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action: { kind: 'publish' } })).toBe(
-    2,
-  );
-});
-
 test.each([
   ['a token', 'mt12345678', 'a 0 1 x'],
   ['an entry of another database', 'd\0\0\0\u0001\u0002a\0', `3${'0'.repeat(20)}`],
@@ -242,7 +235,7 @@ test('an altered record that passes the checks can be applied, read and cleaned 
           isKey ? [alter(name), record] : [name, alter(record)],
         ]);
         if (findLoadProblem({ kind: 'records', chunk }) !== undefined) return;
-        const target = await DrivenMachine.open();
+        const target = await DrivenMachine.openOld();
         send(target, 0, { kind: 'begin', name: 'copy' });
         send(target, 1, { kind: 'records', chunk });
         send(target, 2, { kind: 'publish' });
@@ -260,13 +253,12 @@ test('an altered record that passes the checks can be applied, read and cleaned 
 });
 
 test('after a load with a floor, entries and commits have versionstamps above it', async () => {
-  const [source, target] = [await openSource(), await DrivenMachine.open()];
+  const [source, target] = [await openSource(), await DrivenMachine.openOld()];
   const actions: LoadAction[] = [{ kind: 'begin', name: 'copy' }];
   for await (const { action } of readForLoad(source.machine, 0, { floor: 2 ** 40 }))
     actions.push(action);
   for (const [step, action] of actions.entries()) expect(send(target, step, action)).toBe('done');
   const [, floor = expect.unreachable()] = actions;
-  expect(clusterVersionOf({ kind: 'loadDatabase', id, step: 1, action: floor })).toBe(3);
   expect(send(target, actions.length, floor)).toBe('limit');
   expect(send(target, actions.length, { kind: 'publish' })).toBe('done');
   await target.restart();

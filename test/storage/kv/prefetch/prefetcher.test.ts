@@ -208,7 +208,7 @@ describe('an entry with many keys', () => {
     'notices that the disk has become slow: %s',
     async (_, prepare) => {
       const logOf = recordLogs();
-      const driven = await DrivenMachine.open();
+      const driven = await DrivenMachine.openOld();
       driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
       driven.commit(...sets);
       const work = await prepare(driven);

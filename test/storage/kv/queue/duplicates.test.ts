@@ -18,7 +18,7 @@ test.each([
 ])(
   'at version %i, a result has the duplicates %j, also if repeated or forwarded',
   async (version, duplicates) => {
-    const driven = await DrivenMachine.open();
+    const driven = await DrivenMachine.openOld();
     driven.apply({ kind: 'raiseClusterVersion', term, version });
     const command = {
       ...atomic({}),

@@ -2,7 +2,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { versionFor } from '../../../../api/model/index.ts';
 import { versionstampAt, type Enqueue } from '../../../../api/model/index.ts';
 import { asLogIndex, asTerm, asWallMs } from '../../../../base/brand.ts';
 import {
@@ -14,9 +13,7 @@ import {
   readDeadLetters,
   readSummaries,
 } from '../../../../storage/index.ts';
-import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { findLoadProblem } from '../../../../storage/kv/load/load-checks.ts';
-import { featuresToMove } from '../../../../storage/kv/load/load-version.ts';
 import { countEnqueued } from '../../../../storage/kv/queue/queue-changes.ts';
 import { QueueCommit } from '../../../../storage/kv/queue/queue-commit.ts';
 import { isLinkKey, isMessageKey } from '../../../../storage/kv/queue/queue-keys.ts';
@@ -38,7 +35,7 @@ function message(
 }
 
 async function open(): Promise<DrivenMachine> {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 4 });
   return driven;
 }
@@ -215,26 +212,25 @@ test('if a salvage skips a link or a held message, apply loses no other message'
   }
 });
 
-test('each record needs version 4, and a load refuses it if malformed', () => {
+test('a load refuses each record if it is malformed', () => {
   expect(three.size).toBe(7);
   for (const [key, record] of three) {
     const check = (text: string) =>
       findLoadProblem({ kind: 'records', chunk: encodeRecords([[key, text]]) });
-    expect([versionFor(featuresToMove(key, record)), check(record)]).toEqual([4, undefined]);
+    expect(check(record)).toBeUndefined();
     expect(check(`${record} 1`)).toMatch(/no valid/);
   }
 });
 
-test('a key needs version 4, and makes another request', () => {
+test('a key makes another request', () => {
   const commands = [undefined, 'a', 'b'].map((key) => ({
     ...atomic({}),
     enqueues: [message('', key)],
   }));
-  expect(commands.map(clusterVersionOf)).toEqual([1, 4, 4]);
   expect(new Set(commands.map((command) => digestRequest(command).low)).size).toBe(3);
 });
 
-test('only an ordered first message takes a lease, which needs version 5 and ends with its attempt', async () => {
+test('only an ordered first message takes a lease, which ends with its attempt', async () => {
   const driven = await open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 5 });
   const enqueues = [
@@ -243,9 +239,11 @@ test('only an ordered first message takes a lease, which needs version 5 and end
     message('2', 'a'),
   ];
   driven.apply({ ...atomic({}), enqueues });
-  const versions = async () =>
-    (await driven.storedKeys('q')).map((key) =>
-      versionFor(featuresToMove(key, driven.machine.findStored(key))),
+  const hasLease = async () =>
+    (await driven.storedKeys('q')).some(
+      (key) =>
+        isMessageKey(key) &&
+        decodeQueuedMessage(driven.machine.findStored(key)).leaseMs !== undefined,
     );
   for (const failedReject of [
     [1, 2],
@@ -254,12 +252,12 @@ test('only an ordered first message takes a lease, which needs version 5 and end
     const deliveries = (await read(driven)).messages.map(({ delivery }) => delivery);
     const lease = { kind: 'leaseMessages', slot: 0, deliveries, leaseMs: 1000 } as const;
     driven.apply({ ...lease, term: asTerm(term + 1) });
-    expect(await versions()).not.toContain(5);
+    expect(await hasLease()).toBe(false);
     expect(driven.apply({ ...lease, term })).toMatchObject({ failedReject });
-    expect(await versions()).toContain(5);
+    expect(await hasLease()).toBe(true);
     const reject = deliveries.filter((_, position) => !failedReject.includes(position));
     driven.apply({ kind: 'settleMessages', database: 0, acknowledge: [], reject });
-    expect(await versions()).not.toContain(5);
+    expect(await hasLease()).toBe(false);
   }
   expect((await read(driven)).letters).toHaveLength(1);
 });

@@ -17,7 +17,7 @@ function sharesOf({ machine }: DrivenMachine): Shares {
 }
 
 async function open(version = 5) {
-  const driven = raise(await DrivenMachine.open(), version);
+  const driven = raise(await DrivenMachine.openOld(), version);
   const limit = (bytes: number) =>
     driven.apply({ kind: 'setQuota', database: 0, quota: { bytes } });
   let count = 0;

@@ -15,7 +15,7 @@ import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
 import { atomic } from '../../../support/storage/kv-fixture.ts';
 import { backUp, countOf, load, pay, raise, replaced } from './results-fixture.ts';
 
-const open = async (version = 5) => raise(await DrivenMachine.open(), version);
+const open = async (version = 5) => raise(await DrivenMachine.openOld(), version);
 
 function replace(driven: DrivenMachine, copy: number): void {
   expect(driven.apply(replacementOf(0, copy, copy + 1, `old${copy}`))).toMatchObject({

@@ -3,7 +3,6 @@ import type { LoadAction } from '../../../../api/model/index.ts';
 import { asTerm, asWallMs } from '../../../../base/brand.ts';
 import { silentLogger } from '../../../../base/logger.ts';
 import {
-  clusterVersionOf,
   decodeQueuedMessage,
   encodeDelivery,
   findLoadProblem,
@@ -29,7 +28,7 @@ const schedule = {
 
 /** Times are in minutes. The schedule is set at 100. */
 async function open(first: Partial<Schedule> = {}) {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.now = 100 * minute;
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   const set = (change: Partial<Schedule> = {}, database = 0) =>
@@ -173,16 +172,7 @@ test('from version 4, a retry of dead letters respects skipIfQueued', async () =
   expect(await ticksAt(104)).toEqual([102]);
 });
 
-test.each([
-  ['0 0 L * FRI-SUN', 3],
-  ['@daily', 3],
-  ['0 22-2 * * *', 4],
-  ['0 0 L-3 * *', 4],
-])('%s needs version %i', (cron, version) => {
-  expect(clusterVersionOf({ kind: 'setSchedule', database: 0, ...schedule, cron })).toBe(version);
-});
-
-test('an ordered schedule needs version 6, also in a load, and its stored forms stay as they are', async () => {
+test('an ordered schedule is loaded, and its stored forms stay as they are', async () => {
   const { driven, ticksAt } = await open();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 6 });
   const command = { kind: 'setSchedule', database: 0, ...schedule, orderingKey: 'run' } as const;
@@ -190,14 +180,10 @@ test('an ordered schedule needs version 6, also in a load, and its stored forms 
   expect(entry.toString('hex')).toMatchInlineSnapshot(
     `"e20d2308001202c3a91a092a202a202a202a202a22035554432a026869320040004a0372756e"`,
   );
-  expect(clusterVersionOf(command)).toBe(6);
   driven.apply(decodeCommand(entry));
-  const versions = [];
   for await (const { action } of readForLoad(driven.machine, 0)) {
     expect(findLoadProblem(action)).toBeUndefined();
-    versions.push(clusterVersionOf({ kind: 'loadDatabase', id: idOf(1), step: 1, action }));
   }
-  expect(Math.max(...versions)).toBe(6);
 
   await ticksAt(102);
   const view = driven.machine.openView();
@@ -265,7 +251,6 @@ test('a restored schedule needs version 3, ticks once it is published, and follo
   for (const [step, action] of actions.entries()) {
     const command = { kind: 'loadDatabase', id: idOf(1), step, action } as const;
     expect(findLoadProblem(action)).toBeUndefined();
-    expect(clusterVersionOf(command)).toBe(action.kind === 'records' ? 3 : 2);
     expect(await ticksAt(101, 1)).toEqual([]);
     driven.apply(command);
   }

@@ -5,7 +5,7 @@ import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts'
 import { atomic, u64 } from '../../../support/storage/kv-fixture.ts';
 
 test('100,000 clients that write once and vanish evict no session, and leave nothing behind', async () => {
-  const driven = await DrivenMachine.open();
+  const driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   driven.apply({ kind: 'openSession', ttlMs: 3_600_000 });
   const session = { id: driven.machine.lastApplied, seq: 1, ackedUpTo: 0 };

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { encodeKey, type Mutation } from '../../../../api/model/index.ts';
 import { countOverdue, writeState, type AtomicCommand } from '../../../../storage/index.ts';
 import { decodeCommandResult, encodeCommandResult } from '../../../../storage/kv/command-codec.ts';
-import { clusterVersionOf, storesMore } from '../../../../storage/kv/commands/table.ts';
+import { storesMore } from '../../../../storage/kv/commands/table.ts';
 import { shiftDeadlines } from '../../../../storage/kv/load/shift-deadlines.ts';
 import { replacementOf, uuidOf } from '../../../support/rpc/catalog-fixture.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
@@ -26,14 +26,13 @@ async function pass(ms: number): Promise<void> {
 }
 
 beforeEach(async () => {
-  driven = await DrivenMachine.open();
+  driven = await DrivenMachine.openOld();
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
 });
 afterEach(async () => await driven.machine.close());
 
-test('keys and increments need cluster version 3, and a full disk still takes a delete with a key', () => {
+test('a full disk still takes a delete with a key', () => {
   const deletion = once({ mutations: [{ kind: 'delete', key }] });
-  expect([deletion, atomic({ mutations: [add] })].map(clusterVersionOf)).toEqual([3, 3]);
   expect(storesMore(deletion)).toBe(false);
 });
 

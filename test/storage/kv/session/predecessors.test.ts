@@ -2,7 +2,6 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { encodeKey } from '../../../../api/model/index.ts';
 import { decodeCommand, encodeCommand } from '../../../../storage/kv/command-codec.ts';
-import { clusterVersionOf } from '../../../../storage/kv/commands/table.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import { atomic, setOf, u64 } from '../../../support/storage/kv-fixture.ts';
 
@@ -38,8 +37,7 @@ describe.each(Object.entries(identities))('a commit %s', (_, { own, name }) => {
     ...(after.length > 0 && { after: after.map(name) }),
   });
 
-  test('needs cluster version 6, and keeps its predecessors in the log', () => {
-    expect(clusterVersionOf(commit(2, 1))).toBe(6);
+  test('keeps its predecessors in the log', () => {
     expect(decodeCommand(Buffer.from(encodeCommand(commit(3, 1, 2)))).after).toEqual(
       [1, 2].map(name),
     );

@@ -64,7 +64,7 @@ const exceeded = { kind: 'rejected', code: 'QUOTA_EXCEEDED' };
 const overloaded = { kind: 'rejected', code: 'OVERLOADED' };
 
 async function open(directory?: Parameters<typeof DrivenMachine.open>[0]) {
-  const driven = await DrivenMachine.open(directory);
+  const driven = await DrivenMachine.openOld(directory);
   driven.apply({ kind: 'raiseClusterVersion', term, version: 3 });
   const limit = (bytes: number, database = 0) =>
     driven.apply({ kind: 'setQuota', database, quota: { bytes } });
@@ -151,7 +151,7 @@ test('the commands round-trip', async () => {
 });
 
 test('counts only what is applied, and from cluster version 3', async () => {
-  const old = await DrivenMachine.open();
+  const old = await DrivenMachine.openOld();
   old.commit(set(1, 1));
   expect(old.machine.usage.countsOf(0).writes).toBe(0);
   expect(await old.storedKeys('m')).toEqual(['mapplied', 'mversion']);

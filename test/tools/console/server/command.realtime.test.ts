@@ -7,14 +7,16 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { SystemClock, SystemRandom } from '../../../../base/system.ts';
+import { SystemClock } from '../../../../base/system.ts';
 import { openKv } from '../../../../client/index.ts';
 import { readConsoleOptions } from '../../../../cmd/console/options.ts';
 import { runProgram } from '../../../../cmd/program.ts';
-import { openEmbeddedNode } from '../../../../node/index.ts';
 import { FakeIo } from '../../../cmd/fake-io.ts';
+import { SingleNode } from '../../../cmd/single-node.ts';
 import { waitFor } from '../../../support/cluster/cluster-process.ts';
 import { freePorts } from '../../../support/free-ports.ts';
+import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
+import { openLevelDirectory } from '../../../support/storage/level-directory.ts';
 import { identity } from '../../../support/tls/identities.ts';
 import { signIn } from './sign-in.ts';
 
@@ -92,14 +94,33 @@ test('it opens an embedded directory, and releases it when it stops', async () =
 });
 
 test('it leaves the version of a directory, which an older program may have to open again', async () => {
-  const directory = join(root, 'older');
-  const deps = { clock: new SystemClock(), random: new SystemRandom(), keepsVersion: true };
-  await (await openEmbeddedNode(directory, deps)).close();
-  const call = await signIn((await start(directory)).url);
-  expect(await call('/api/data/folder', { prefix: 'a' }, 'DELETE')).toMatchObject({
-    error: { code: 'UPGRADE_REQUIRED' },
-  });
+  await using single = await SingleNode.start({ maxClusterVersion: 6 });
+  await expect.poll(() => single.node.status().clusterVersion).toBe(6);
+  await single.node.close();
+  const directory = single.config.dataDirectory;
+  const { url, stop } = await start(directory);
+  await (
+    await signIn(url)
+  )('/api/data/folder', { prefix: 'a' }, 'DELETE');
+  await stop();
+  expect(await storedVersion(directory)).toBe(6);
 });
+
+test('it refuses a directory below version 6, and leaves its version', async () => {
+  await using single = await SingleNode.start({ maxClusterVersion: 0 });
+  await single.node.close();
+  const directory = single.config.dataDirectory;
+  const { io, exitCode } = run(directory, '--listen', '127.0.0.1:0');
+  expect(await exitCode).not.toBe(0);
+  expect(io.stderr).toContain('is below cluster version 6. To upgrade it');
+  expect(await storedVersion(directory)).toBe(1);
+});
+
+async function storedVersion(directory: string): Promise<number> {
+  const { machine } = await DrivenMachine.open(await openLevelDirectory(join(directory, 'state')));
+  await machine.close();
+  return machine.clusterVersion;
+}
 
 writeFileSync(join(root, 'cluster.json'), '');
 
