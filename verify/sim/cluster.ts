@@ -10,7 +10,7 @@ import { silentLogger } from '../../base/logger.ts';
 import type { LogFields, Logger } from '../../base/logger.ts';
 import type { Admission } from '../../node/index.ts';
 import type { Entry } from '../../raft/index.ts';
-import { firstClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
+import { latestClusterVersion, oldestClusterVersion } from '../../api/model/index.ts';
 import { IoError } from '../../storage/index.ts';
 import { SimulatedCrash } from './disk/sim-disk.ts';
 import type { Crash } from './disk/sim-disk.ts';
@@ -381,8 +381,7 @@ export class Cluster {
 
   /** Calls `onDeath` once if the process on `host` dies. Returns a function that unsubscribes. */
   watchDeath(host: Host, onDeath: () => void): () => void {
-    const watchers = this.#deathWatchers.get(host.number) ?? new Set();
-    this.#deathWatchers.set(host.number, watchers.add(onDeath));
+    const watchers = this.#deathWatchers.getOrInsert(host.number, new Set()).add(onDeath);
     return () => watchers.delete(onDeath);
   }
 
@@ -416,7 +415,7 @@ export class Cluster {
       onIdentity: (nodeId: NodeId) => this.#register(nodeId, host),
       maxClusterVersion: () =>
         this.#deps.scheduler.now < this.#options.upgradeAtMs
-          ? firstClusterVersion
+          ? oldestClusterVersion
           : (this.heldBack.get(host) ?? latestClusterVersion),
       peerAddress: isRestored ? namesake.name + oldImagePort : peerAddressOf(namesake.number),
       onAdmitted: (address: string) =>
@@ -596,15 +595,7 @@ export class Cluster {
     if (leader === undefined || process === undefined) return;
     leader.enter(0, () => {
       if (process.isClosing) return;
-      // A lost member holds back the cluster version that a placement needs. The manual says to remove it.
-      const member = this.view.membership.learners.find((id) =>
-        this.#retired.has(this.view.numberOf(id)),
-      );
-      const isHeldBack =
-        member !== undefined && process.stateMachine.clusterVersion === firstClusterVersion;
-      if (isHeldBack) this.trace(undefined, () => 'a lost member holds back the cluster version');
-      const step = isHeldBack ? ({ kind: 'remove', member } as const) : change;
-      this.request(async () => await process.changeCluster(step, operatorTimeoutMs));
+      this.request(async () => await process.changeCluster(change, operatorTimeoutMs));
     });
   }
 

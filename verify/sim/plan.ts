@@ -15,7 +15,7 @@ export type Plan = {
   readonly clockRates: readonly number[];
   readonly initialCount: number;
   readonly node: NodeProcessOptions;
-  /** The time from which nodes accept the latest cluster version. */
+  /** The time from which nodes accept cluster version 7. Until then they hold the cluster at version 6. */
   readonly upgradeAtMs: number;
   readonly clientCount: number;
   readonly thinkMs: number;
@@ -135,11 +135,15 @@ export function drawPlan(seed: number): Plan {
   return {
     ...plan,
     node: seed % 8 === 3 ? withLogSkips(node, seed) : node,
-    // Large enough to be stored raw from cluster version 2 on.
+    // Large enough to be stored raw.
     valueBytes: chance(streamOf(seed, 'raw values'), 0.1) ? 2100 : plan.valueBytes,
-    upgradeAtMs: usesQuotas(seed)
-      ? 0
-      : pick(upgrade, [0, 0, between(upgrade, 0, 5000), between(upgrade, 0, 30_000), Infinity]),
+    upgradeAtMs: pick(upgrade, [
+      0,
+      0,
+      between(upgrade, 0, 5000),
+      between(upgrade, 0, 30_000),
+      Infinity,
+    ]),
     sessionOfClient: Array.from({ length: plan.clientCount }, (_, position) =>
       chance(random, sessionShare) ? position % sessionCount : undefined,
     ),

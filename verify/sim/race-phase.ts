@@ -1,8 +1,8 @@
 /**
- * Stages sequences that random clients and faults seldom produce; the usual checkers judge the results. It comes last in a
+ * Stages sequences that random clients and faults seldom produce; the usual checkers check the results. It comes last in a
  * run, so a new race leaves the mutants' known seeds valid.
  */
-import { encodeKey, firstClusterVersion, type Mutation } from '../../api/model/index.ts';
+import { encodeKey, type Mutation } from '../../api/model/index.ts';
 import type { Random } from '../../base/random.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClientOracle } from './oracle/client-oracle.ts';
@@ -59,8 +59,7 @@ export class RacePhase {
       const host = pick(random, cluster.healthyMembers);
       await this.#call(host, this.#setAll());
       users.slowReader?.readAcrossCheckpoint(host);
-      if (cluster.processOn(host.number)?.stateMachine.clusterVersion !== firstClusterVersion)
-        await this.#refillDeletedRange(host);
+      await this.#refillDeletedRange(host);
     }
     await this.#strandWatcher();
   }

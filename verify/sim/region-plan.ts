@@ -38,7 +38,6 @@ export function drawRegionPlan(seed: number): Plan {
       bulkWriteBytes: undefined,
       checkpointIntervalMs: 2000,
     },
-    upgradeAtMs: 0,
     clientCount: 2,
     thinkMs: pick(random, [200, 600]),
     valueBytes: 8,

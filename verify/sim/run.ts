@@ -111,25 +111,22 @@ class Run implements NodeProbe {
     this.#plan = options.stage?.plan?.(drawn) ?? drawn;
     this.#trace = new Trace(onTraceLine);
     const { regions } = this.#plan;
-    const { upgradeAtMs = this.#plan.upgradeAtMs, indexes = hasIndexes(seed, upgradeAtMs) } =
-      options;
-    const { bookings = hasBookings(seed, upgradeAtMs) } = options;
+    const { upgradeAtMs = this.#plan.upgradeAtMs, bookings = hasBookings(seed) } = options;
     this.#cluster = new Cluster(
       { ...this.#plan, seed, upgradeAtMs, geography: regions?.geography },
       { scheduler: this.#scheduler, trace: this.#trace, findings: this.#findings, probe: this },
     );
-    const { ordering = hasOrdering(seed, upgradeAtMs) } = options;
     this.#users = new Users(
       seed,
       {
         ...this.#plan,
-        indexes,
+        indexes: options.indexes ?? hasIndexes(seed),
         bookings,
         savers: options.savers ?? hasSavers(seed, bookings),
         importRecords: options.importRecords === true,
         cronJob: options.cronJob === true,
         copies: options.copies === true,
-        ordering,
+        ordering: options.ordering ?? hasOrdering(seed),
         liveLists: options.liveLists ?? hasLiveLists(seed),
         signingKeys: options.signingKeys ?? hasSigningKeys(seed),
         selectiveIndexes: options.selectiveIndexes ?? hasSelectiveIndexes(seed),

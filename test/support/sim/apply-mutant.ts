@@ -86,18 +86,13 @@ export function runOf(
     recoveries: recoveries === true,
     liveLists: liveLists === true,
     stage,
-    ...(indexes
-      ? {
-          indexes: true,
-          selectiveIndexes: indexes === 'leading' ? indexes : indexes === 'selective',
-          upgradeAtMs: 0,
-        }
-      : { indexes: false }),
-    ...(signingKeys ? { signingKeys, upgradeAtMs: 0 } : { signingKeys: false }),
-    ...(ordering ? { ordering, upgradeAtMs: 0 } : { ordering: false }),
-    ...(bookings ? { bookings, upgradeAtMs: 0 } : { bookings: false }),
+    indexes: indexes !== undefined,
+    selectiveIndexes: indexes === 'leading' ? indexes : indexes === 'selective',
+    signingKeys: signingKeys === true,
+    ordering: ordering === true,
+    bookings: bookings === true,
     copies: copies === true,
-    ...(savers ? { savers, upgradeAtMs: 0 } : { savers: false }),
+    savers: savers === true,
   };
 }
 

@@ -15,6 +15,7 @@ import { orderMutants } from './order-mutants.ts';
 import { transactionMutants } from './transaction-mutants.ts';
 import { transferMutants } from './transfer-mutants.ts';
 import { usageMutants } from './usage-mutants.ts';
+import { versionMutants } from './version-mutants.ts';
 import { grayMutants } from './gray-mutants.ts';
 import { groupMutants } from './group-mutants.ts';
 import { indexMutants } from './index-mutants.ts';
@@ -674,6 +675,7 @@ export const simMutants: readonly SimMutant[] = [
   ...orderMutants,
   ...liveListMutants,
   ...usageMutants,
+  ...versionMutants,
   ...signingKeyMutants,
   ...slowReadMutants,
   ...backlogMutants,

@@ -122,11 +122,4 @@ export const rangeAndBlobMutants: readonly SimMutant[] = [
     replace: `new OwnerFilter()`,
     ...withSmallBlobs,
   },
-  {
-    rule: 'N-6: a command is proposed before its cluster version',
-    file: 'service/kv/gateway',
-    find: `needed <= this.state.clusterVersion`,
-    replace: `true`,
-    seedsMax: 40,
-  },
 ];

@@ -4,7 +4,7 @@ import { encodeAtomicRequest } from '../../../client/core/codec/kv-codec.ts';
 import type { Cluster } from '../../../verify/sim/cluster.ts';
 import { nameOfGroup } from '../../../verify/sim/groups/world.ts';
 import { payloadOf } from '../../../verify/sim/workload/queue-users.ts';
-import { drawPlan } from '../../../verify/sim/plan.ts';
+import { drawPlan, soon, uncached } from '../../../verify/sim/plan.ts';
 import { isWorkloadEnabled } from '../../../verify/sim/seeded-random.ts';
 import { usesQuotas } from '../../../verify/sim/usage/quota-user.ts';
 import { callOnce } from '../../../verify/sim/workload/single-call.ts';
@@ -19,6 +19,10 @@ function cutOff({ hosts, network }: Cluster, host: Host): void {
 function reconnect({ hosts, network }: Cluster, host: Host): void {
   for (const { number } of hosts) network.reset(number, host.number);
   network.healAll();
+}
+
+function versionOn(cluster: Cluster, host: Host | undefined): number | undefined {
+  return cluster.processOn(host?.number)?.stateMachine.clusterVersion;
 }
 
 export const scenarios: readonly Scenario[] = [
@@ -171,14 +175,63 @@ export const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a voter that is lost before the upgrade is removed, so that regions can be set',
+    name: 'a new cluster rises to version 6 and sets its regions, although a voter is dead',
     regions: true,
-    plan: inThreeRegions({ node: { replaceDeadAfterMs: 2000 } }),
-    play: async (cluster, { line }) => {
+    plan: inThreeRegions({ node: { replaceDeadAfterMs: undefined } }),
+    play: async (cluster, { until }) => {
       cluster.retire(cluster.hosts[0]);
-      cluster.addHost({ staysLearner: true, replaces: undefined });
-      await line(/a lost member holds back the cluster version/);
+      await until(() => cluster.placement.isCommitted);
+      return versionOn(cluster, cluster.leader) === 6;
+    },
+  },
+  {
+    name: 'a new cluster rises although three leaders lose power during the rise',
+    seconds: 8,
+    play: async (cluster, { line, until }) => {
+      for (const delayMs of [0, 0.5, 1]) {
+        await line(/raising the cluster version/);
+        await cluster.scheduler.sleep(delayMs);
+        const { leader } = cluster;
+        if (versionOn(cluster, leader) !== 1) return false;
+        cluster.crash(leader, 'power loss', 0);
+        cluster.start(leader);
+      }
+      await until(() => cluster.hosts.every((host) => versionOn(cluster, host) === 7));
       return true;
+    },
+  },
+  {
+    name: 'a voter is dead, so the rise waits for a follower that needs a snapshot of version 1',
+    seconds: 20,
+    // Datagrams have no handshake, which would refuse a node that accepts no version.
+    plan: planWith({
+      node: {
+        raftTransport: 'datagrams',
+        core: uncached,
+        compaction: soon,
+        checkpointIntervalMs: 50,
+        replaceDeadAfterMs: undefined,
+      },
+    }),
+    play: async (cluster, { line, until }) => {
+      const { hosts, heldBack, scheduler } = cluster;
+      const [behind, ...others] = hosts;
+      for (const host of hosts) heldBack.set(host, 0);
+      await until(() => cluster.processOn(behind.number) !== undefined);
+      cluster.crash(behind, 'process crash', 0);
+      // Only the first entries of terms can fill the log.
+      while (!others.every(({ number }) => cluster.processOn(number)?.firstIndex > 2)) {
+        cluster.processOn(cluster.leader?.number)?.transferLeadership();
+        await scheduler.sleep(300);
+      }
+      const [survivor, dead] = others;
+      cluster.retire(dead);
+      heldBack.clear();
+      cluster.start(behind);
+      await line(/the peer has installed the snapshot/);
+      const isBeforeRise = versionOn(cluster, survivor) === 1;
+      await until(() => versionOn(cluster, behind) === 6);
+      return isBeforeRise;
     },
   },
   {

@@ -4,8 +4,7 @@ import { ImportRecordModel } from '../../../verify/sim/imports/import-record-mod
 import { noChoice } from '../../../verify/sim/options.ts';
 import { simulate } from '../../../verify/sim/run.ts';
 
-const run = (seed, options) =>
-  simulate({ seed, seconds: 10, faults: noChoice, importRecords: true, ...options });
+const run = (seed) => simulate({ seed, seconds: 10, faults: noChoice, importRecords: true });
 
 function spyOn(object, method) {
   const spy = vi.spyOn(object, method);
@@ -13,10 +12,10 @@ function spyOn(object, method) {
   return spy;
 }
 
-test('import records match the model under faults, also during an upgrade', async () => {
+test('import records match the model under faults', async () => {
   const checks = spyOn(ImportRecordModel.prototype, 'between');
   for (let seed = 1; seed <= 8; seed += 1) {
-    const { finding } = await run(seed, { upgradeAtMs: seed % 2 === 0 ? 0 : 3000 });
+    const { finding } = await run(seed);
     expect([seed, finding]).toEqual([seed, undefined]);
   }
   expect(checks.mock.results.filter(({ value }) => !value.has('')).length).toBeGreaterThan(50);
@@ -24,6 +23,6 @@ test('import records match the model under faults, also during an upgrade', asyn
 
 test('a lost record is caught', async () => {
   spyOn(ImportRecordService.prototype, 'getImportRecord').mockResolvedValue({});
-  const { finding } = await run(2, { upgradeAtMs: 0 });
+  const { finding } = await run(2);
   expect(JSON.stringify(finding)).toMatch(/the import record ab? was not/);
 });

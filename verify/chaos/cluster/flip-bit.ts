@@ -47,18 +47,14 @@ export const inState: FindPlace = async (directory, random) => {
 };
 
 export async function flipBit({ path, offset }: Place, random: Random): Promise<void> {
-  const file = await open(path, 'r+');
-  try {
-    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, offset);
-    await file.write(
-      Buffer.of(buffer.readUint8() ^ (1 << Math.floor(random.next() * 8))),
-      0,
-      1,
-      offset,
-    );
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'r+');
+  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, offset);
+  await file.write(
+    Buffer.of(buffer.readUint8() ^ (1 << Math.floor(random.next() * 8))),
+    0,
+    1,
+    offset,
+  );
 }
 
 /** Every group gets a steady stream of writes to the probe key. They show where the entries are, oldest first. */

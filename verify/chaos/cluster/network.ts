@@ -72,9 +72,8 @@ export class Network {
 
   /** Opens a link from `from` to a port of `to`, and returns the port to dial. Calls must not overlap. */
   async open(from: string, to: string, target: number): Promise<number> {
-    const opened = new Promise<number>((resolve) => {
-      this.#onOpened = resolve;
-    });
+    const { promise: opened, resolve } = Promise.withResolvers<number>();
+    this.#onOpened = resolve;
     this.#send({ kind: 'open', from, to, target, seed: this.#seed });
     const port = await Promise.race([opened, this.#proxies.exited]);
     if (typeof port !== 'number') throw new Error('cannot open a link: the proxies have exited');

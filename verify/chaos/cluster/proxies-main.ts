@@ -13,10 +13,7 @@ const states = new Map<string, LinkState>();
 const links: { readonly parties: readonly string[]; readonly link: Link }[] = [];
 
 function stateOf(from: string, to: string): LinkState {
-  const name = `${from} ${to}`;
-  const state = states.get(name) ?? new LinkState();
-  states.set(name, state);
-  return state;
+  return states.getOrInsertComputed(`${from} ${to}`, () => new LinkState());
 }
 
 function emit(event: ProxyEvent): void {

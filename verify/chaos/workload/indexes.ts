@@ -71,13 +71,8 @@ export class IndexWorkload extends Loops {
 
   /** The cluster must be healthy. */
   static async start(kv: Kv, options: Options): Promise<IndexWorkload> {
-    for (const { name, ...index } of [byEmail, byTag]) {
-      // A new cluster takes a moment to reach the version that has indexes.
-      await retry(name, async () => {
-        await kv.createIndex(name, { on: [usersPrefix], ...index });
-        return true;
-      });
-    }
+    for (const { name, ...index } of [byEmail, byTag])
+      await kv.createIndex(name, { on: [usersPrefix], ...index });
     const fixedUsers: Row[] = [];
     for (let id = fixed.start; id < fixed.end; id += fixed.perCommit) {
       const key = [usersPrefix, id];

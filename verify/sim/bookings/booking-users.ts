@@ -24,9 +24,8 @@ type Deps = Pick<World, 'seed' | 'cluster' | 'spawn'> & {
   readonly count: (name: 'transactions committed' | 'transactions validated') => void;
 };
 
-/** After a late upgrade, a run would show little but the version gate. */
-export function hasBookings(seed: number, upgradeAtMs: number): boolean {
-  return upgradeAtMs <= 5000 && chance(streamOf(seed, 'bookings: present'), 0.5);
+export function hasBookings(seed: number): boolean {
+  return chance(streamOf(seed, 'bookings: present'), 0.5);
 }
 
 export class BookingUsers implements User {

@@ -23,9 +23,9 @@ type Change = (
 ) => string | undefined;
 
 export const holderFaults: readonly FaultKind[] = [
-  { name: 'holder-paused', weight: 6, inject: (context) => strike(context, pause) },
-  { name: 'holder-cut', weight: 20, inject: (context) => strike(context, cut) },
-  { name: 'holder-slow', weight: 10, inject: (context) => strike(context, slow) },
+  { name: 'holder-paused', weight: 6, inject: (context) => inject(context, pause) },
+  { name: 'holder-cut', weight: 20, inject: (context) => inject(context, cut) },
+  { name: 'holder-slow', weight: 10, inject: (context) => inject(context, slow) },
   { name: 'holder-with-leader', weight: 8, inject: (context) => cutWithLeader(context) },
   { name: 'holder-at-step-down', weight: 8, inject: (context) => cutAtStepDown(context) },
   {
@@ -43,7 +43,7 @@ export const holderFaults: readonly FaultKind[] = [
   },
 ];
 
-function strike(context: FaultContext, trouble: Trouble): string | undefined {
+function inject(context: FaultContext, trouble: Trouble): string | undefined {
   const { cluster, random } = context;
   const holder = drawHolder(context);
   if (holder === undefined) return undefined;

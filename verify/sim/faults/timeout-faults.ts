@@ -1,5 +1,4 @@
 /** Restarts with another election timeout, while leases run that rest on the old one (E-12, Q-13). */
-import { featureVersions } from '../../../api/model/index.ts';
 import { between, chance, pick } from '../seeded-random.ts';
 import { longestFactor } from '../timeouts.ts';
 import type { Host } from '../world/host.ts';
@@ -18,7 +17,6 @@ export const timeoutFaults: readonly FaultKind[] = [
     weight: 3,
     inject: (context) => {
       const { cluster, random } = context;
-      if (!mayDiffer(context)) return undefined;
       const ms = pick(random, factors) * cluster.timeouts.plannedMs;
       const hosts = chance(random, 0.3) ? [victim(context)] : votersOf(context);
       const apartMs = chance(random, 0.6) ? 0 : logUniform(random, 10, 2000);
@@ -39,7 +37,7 @@ export const timeoutFaults: readonly FaultKind[] = [
       const { cluster, random } = context;
       const { leader, timeouts } = cluster;
       const followers = votersOf(context).filter((host) => host !== leader);
-      if (leader === undefined || followers.length === 0 || !mayDiffer(context)) return undefined;
+      if (leader === undefined || followers.length === 0) return undefined;
       const ms = shortestFactor * timeouts.plannedMs;
       for (const host of followers) restart(context, host, ms);
       later(context, between(random, 0, 3) * timeouts.plannedMs, () => {
@@ -51,15 +49,6 @@ export const timeoutFaults: readonly FaultKind[] = [
     },
   },
 ];
-
-/** Before that version, a cluster refuses a new node with another timeout. */
-function mayDiffer({ cluster }: FaultContext): boolean {
-  return cluster.hosts.some(
-    ({ number }) =>
-      (cluster.processOn(number)?.stateMachine.clusterVersion ?? 0) >=
-      featureVersions.mixedTimeouts,
-  );
-}
 
 function votersOf({ cluster }: FaultContext): readonly Host[] {
   return cluster.working.filter(({ number }) => cluster.view.isVoter(number));

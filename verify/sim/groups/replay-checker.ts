@@ -60,9 +60,7 @@ export class ReplayChecker {
   }
 
   #logOf(process: NodeProcess): Map<number, Entry> {
-    const log = this.#logs.get(clusterIdIn(process)) ?? new Map<number, Entry>();
-    this.#logs.set(clusterIdIn(process), log);
-    return log;
+    return this.#logs.getOrInsertComputed(clusterIdIn(process), () => new Map());
   }
 }
 

@@ -1,5 +1,5 @@
 /** One run with several Raft groups: databases move under load and faults, and after healing everything must settle. */
-import { latestClusterVersion } from '../../../api/model/index.ts';
+import { latestClusterVersion, oldestClusterVersion } from '../../../api/model/index.ts';
 import { recordKinds } from '../../../storage/index.ts';
 import { BookingUsers, hasBookings } from '../bookings/booking-users.ts';
 import { hasSavers, Savers } from '../saves/savers.ts';
@@ -24,8 +24,6 @@ import { nameOfGroup } from './world.ts';
 
 /** Between two operations of all clients together. */
 const operationMs = 160;
-/** An upgrade begins at one of these cluster versions. */
-const olderVersions = [4, 5, 6];
 /** The key spaces with data of databases, whatever the table says of moving them. The catalog, in `m`, stays. */
 const keySpaces = new Set(
   recordKinds
@@ -77,10 +75,8 @@ export class GroupRun {
 
   async run(): Promise<RunResult> {
     const { cluster, findings } = this.#world;
-    if (isWorkloadEnabled(this.#world.seed, 'upgrade')) {
-      const version = pick(streamOf(this.#world.seed, 'version before upgrade'), olderVersions);
-      for (const host of cluster.allHosts) cluster.heldBack.set(host, version);
-    }
+    if (isWorkloadEnabled(this.#world.seed, 'upgrade'))
+      for (const host of cluster.allHosts) cluster.heldBack.set(host, oldestClusterVersion);
     await this.#world.start();
     this.#options.stage?.script?.(cluster);
     await this.#world.finish('the groups do not form a cluster', this.#operator.form(this.#plan));
@@ -93,11 +89,11 @@ export class GroupRun {
 
   async #runFaults(): Promise<void> {
     const durationMs = this.#options.seconds * 1000;
-    const { ordering = hasOrdering(this.#options.seed, 0) } = this.#options;
+    const { ordering = hasOrdering(this.#options.seed) } = this.#options;
     this.#tenants = this.#ledger.models.map((model) => new Tenant(model, this.#world, ordering));
     this.#ambush = new Ambush(this.#world.faults, this.#tenants, this.#world);
     for (const tenant of this.#tenants) tenant.start(operationMs * this.#tenants.length);
-    const { seed, bookings = hasBookings(seed, 0) } = this.#options;
+    const { seed, bookings = hasBookings(seed) } = this.#options;
     if (this.#options.liveLists ?? hasLiveLists(seed))
       for (const { subscribers } of this.#tenants) this.#world.spawn(subscribers.watchList());
     const booked = pick(streamOf(seed, 'booked database'), this.#ledger.models);

@@ -165,7 +165,7 @@ export class IndexModel {
     const [first, last] = [this.findByKey(start), this.findByKey(end)];
     // The end is exclusive, so an index's bare name lies before the index.
     if (start >= end || (first === undefined && (last?.root ?? end) === end)) return false;
-    return this.#clusterVersion >= (first === last ? 4 : 7);
+    return first === last || this.#clusterVersion >= 7;
   }
 
   /** Returns the key of the entry that a check of `key` refers to (Y-8). */

@@ -46,9 +46,8 @@ type Deps = {
   readonly findings: Findings;
 };
 
-/** After a late upgrade, a run would show little but the version gate. */
-export function hasIndexes(seed: number, upgradeAtMs: number): boolean {
-  return upgradeAtMs <= 5000 && chance(streamOf(seed, 'indexes: present'), 0.4);
+export function hasIndexes(seed: number): boolean {
+  return chance(streamOf(seed, 'indexes: present'), 0.4);
 }
 
 export function hasSelectiveIndexes(seed: number): Selectivity {

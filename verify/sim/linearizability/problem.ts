@@ -186,9 +186,8 @@ function groupByVersionstamp(
   for (const version of all) {
     const { key, versionstamp, value } = version;
     if (commits.has(versionstamp)) continue;
-    const byKey = seen.get(versionstamp) ?? new Map<string, ObservedVersion>();
+    const byKey = seen.getOrInsertComputed(versionstamp, () => new Map());
     if (value !== undefined || !byKey.has(key)) byKey.set(key, version);
-    seen.set(versionstamp, byKey);
   }
   return seen;
 }

@@ -372,9 +372,9 @@ export class NodeProcess {
     void this.#parts.node.transferLeadership();
   }
 
-  /** Proposes a change directly to Raft. Resolves when the outcome is known. */
+  /** Proposes a change to Raft, without the checks of the admin service. Resolves when the outcome is known. */
   async changeMembership(change: MembershipChange): Promise<void> {
-    await this.#parts.node.changeMembership({
+    await this.#parts.heldNode.changeMembership({
       basedOn: this.#parts.node.status().membershipIndex,
       change,
     });

@@ -122,10 +122,6 @@ export class ClientOracle {
     this.#committedIndex = committedIndex;
   }
 
-  get clusterVersion(): number {
-    return this.#gate.version;
-  }
-
   /** Returns the lowest valid position for `operation` if it is invoked now. */
   floorOf(operation: Operation): number {
     if (operation.kind === 'atomic' || operation.consistency === 'strong') return this.strongFloor;
@@ -204,19 +200,15 @@ export class ClientOracle {
     }
     const stamp = this.model.stamps.stampAt(entry.index);
     const at = { index: entry.index, term: entry.term, now: this.model.now, stamp };
-    this.schedules.onApplied(command, at, this.#gate.version);
+    this.schedules.onApplied(command, at);
     const ticks = this.schedules.orderedTicksOf(command, applied.result);
     if (ticks !== undefined) this.queues.model.commit(ticks, at);
-    this.usage.onApplied(logged, at, this.#gate.version);
+    this.usage.onApplied(logged, at);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     // Before the session's turn, because a request may acknowledge the result of its own predecessor.
     const isEarly = logged?.kind === 'atomic' && !this.#isInOrder(logged);
     const ofSession = this.sessions.apply(entry, command, stamp);
-    const ofKey = {
-      result,
-      version: this.#gate.version,
-      ...this.usage.describe(logged, applied.result),
-    };
+    const ofKey = { result, ...this.usage.describe(logged, applied.result) };
     const verdict = this.model.idempotency.apply(logged, at, ofKey) ?? ofSession;
     if (verdict.kind === 'handled') {
       this.#findings.require(
@@ -227,7 +219,7 @@ export class ClientOracle {
           (verdict.isRepeat ? ' (the result of the original request)' : ''),
       );
     }
-    const token = this.#tokens.apply(command, this.#gate.version);
+    const token = this.#tokens.apply(command);
     this.#findings.require(
       token === undefined || result === `catalog ${token}`,
       'tokens',
@@ -264,7 +256,7 @@ export class ClientOracle {
     this.catalog.dropIdleLoad(command, at);
     if (command?.kind === 'replaceDatabase') {
       const outcome = this.catalog.replace(command, entry.index, (swap) => {
-        this.model.idempotency.onReplaced(swap, entry.index, this.#gate.version);
+        this.model.idempotency.onReplaced(swap, entry.index);
         this.usage.onReplaced(swap.target, entry.index);
         this.holds.onReplaced(swap, entry.index);
       });
@@ -325,7 +317,7 @@ export class ClientOracle {
     let outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
     if (outcome.kind === 'committed') {
       const duplicates = isOfCopy ? [] : this.queues.model.commit(executed, at);
-      if (this.#gate.version >= 4) outcome = { duplicates, ...outcome };
+      outcome = { duplicates, ...outcome };
     }
     this.usage.onExecuted(executed, outcome);
     const expected = describeOutcome(outcome);
@@ -408,12 +400,11 @@ export class ClientOracle {
   }
 
   #recordOf(id: number): WriteRecord {
-    let record = this.#writes.get(id);
-    if (record === undefined) {
-      record = { index: undefined, outcome: undefined, response: undefined };
-      this.#writes.set(id, record);
-    }
-    return record;
+    return this.#writes.getOrInsert(id, {
+      index: undefined,
+      outcome: undefined,
+      response: undefined,
+    });
   }
 
   #noteExecution(index: number, command: AtomicCommand, outcome: CommitOutcome): void {

@@ -137,8 +137,7 @@ export class MembershipInvariants {
     const { term, votedFor } = this.#options.durableVoteOf(host);
     if (votedFor === undefined) return;
     const key = `${term} ${this.#options.numberOf(votedFor)}`;
-    const votes = this.#votes.get(key) ?? new Set();
-    this.#votes.set(key, votes.add(host.number));
+    this.#votes.getOrInsert(key, new Set()).add(host.number);
   }
 
   #node({ number }: Host): Node {

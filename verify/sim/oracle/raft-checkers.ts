@@ -1,4 +1,4 @@
-/** All checkers of one Raft group that need no knowledge of its commands. */
+/** All checkers of one Raft group that need no model of its data. */
 import { decodeMembership } from '../../../raft/index.ts';
 import type { CoreConfig, Entry, EntryId, Envelope, LogWrite } from '../../../raft/index.ts';
 import type { Applied } from '../../../storage/index.ts';
@@ -13,6 +13,7 @@ import { ProgressChecker } from './progress-checker.ts';
 import { ProtocolInvariants } from './protocol-invariants.ts';
 import { QuorumChecker } from './quorum-checker.ts';
 import { ReadLeaseChecker } from './read-lease-checker.ts';
+import { RiseChecker } from './rise-checker.ts';
 import { StallChecker } from './stall-checker.ts';
 
 type RaftGroup = {
@@ -32,6 +33,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
   readonly #stalls: StallChecker;
   readonly #quorums: QuorumChecker;
   readonly #logTimes: LogTimeChecker;
+  readonly #rise: RiseChecker;
   readonly #readLeases: ReadLeaseChecker | undefined;
   readonly #backlogs: BacklogChecker | undefined;
   #membershipIndex: number;
@@ -52,6 +54,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
     this.#stalls = new StallChecker(timeouts, findings);
     this.#quorums = new QuorumChecker(timeouts, findings);
     this.#logTimes = new LogTimeChecker(findings);
+    this.#rise = new RiseChecker(findings);
     if (group.hasReadLeases) this.#readLeases = new ReadLeaseChecker(timeouts, protocol, findings);
     if (cluster.hasSlowApply) this.#backlogs = new BacklogChecker(group.core, findings);
     this.#memberships = new MembershipInvariants(
@@ -82,6 +85,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
     this.protocol.onWriteIssued(host, write);
     this.#memberships.onWriteIssued(host, write);
     this.#stalls.onWriteIssued(host);
+    this.#rise.onWriteIssued(host, write);
   }
 
   onWriteDone(host: Host, write: LogWrite): void {
@@ -114,6 +118,7 @@ export class RaftCheckers implements Omit<NodeProbe, 'onCompacting' | 'onDeliver
     this.protocol.onApplied(host, entries, results);
     for (const entry of entries) {
       this.#logTimes.onApplied(entry);
+      this.#rise.onApplied(entry);
       if (entry.kind !== 'config' || entry.index <= this.#membershipIndex) continue;
       this.#membershipIndex = entry.index;
       this.#memberships.onCommitted(entry.index, decodeMembership(entry.command));

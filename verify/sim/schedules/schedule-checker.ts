@@ -34,9 +34,8 @@ export class ScheduleChecker {
     this.#findings = findings;
   }
 
-  onApplied(command: Command | undefined, { index, now }: At, clusterVersion: number): void {
+  onApplied(command: Command | undefined, { index, now }: At): void {
     if (command?.kind !== 'setSchedule' && command?.kind !== 'deleteSchedule') return;
-    if (clusterVersion < 3) this.#findings.report('N-6', `entry ${index} has a schedule too early`);
     const earlier = this.#declarations.get(command.name) ?? [];
     const last = earlier.at(-1);
     const isSet = command.kind === 'setSchedule';

@@ -4,7 +4,7 @@
  */
 import { encodeKey, type Mutation } from '../../../api/model/index.ts';
 import type { Random } from '../../../base/random.ts';
-import { callerOf, type ClientCommand } from '../../../storage/index.ts';
+import type { ClientCommand } from '../../../storage/index.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ClientOracle } from '../oracle/client-oracle.ts';
 import { limitedIdPrefix } from '../oracle/model/catalog-model.ts';
@@ -82,15 +82,11 @@ export class QuotaUser {
     if (chance(random, 0.08)) return { command: this.#drawReplacement() };
     if (this.#keyed.length > 0 && chance(random, 0.3)) return pick(random, this.#keyed);
     const user = chance(random, 0.25) ? undefined : pick(random, ['modest', 'greedy', 'greedy']);
-    // Until cluster version 5, all callers have one allowance, which the model does not know.
-    const isLong =
-      user === 'greedy' && this.#longKeys < longKeysMax && this.#deps.oracle.usage.version >= 5;
+    const isLong = user === 'greedy' && this.#longKeys < longKeysMax;
     const key = isLong
       ? new Uint8Array(longKeyBytes).fill((this.#longKeys += 1))
       : Uint8Array.from({ length: 4 }, () => pick(random, [1, 2, 3]));
-    // A node that lags behind the rise would not name the caller.
-    const idempotency = { key, deadlineMs: 0, ...(isLong && { caller: callerOf(user) }) };
-    const request = { command: { ...write, idempotency }, user };
+    const request = { command: { ...write, idempotency: { key, deadlineMs: 0 } }, user };
     this.#keyed.push(request);
     return request;
   }

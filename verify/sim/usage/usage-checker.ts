@@ -30,28 +30,17 @@ export class UsageChecker {
   readonly #reads = new Map<number, number>();
   readonly #writes = new Map<number, number>();
   readonly #limits = new Map<number, Limit>();
-  #version = 1;
 
   constructor(deps: Deps) {
     this.#deps = deps;
   }
 
-  get version(): number {
-    return this.#version;
-  }
-
-  /** Takes each entry's command as it is in the log, and the cluster version after it. */
+  /** Takes each entry's command as it is in the log. */
   onApplied(
     command: Command | undefined,
     { index, term }: { readonly index: number; readonly term: number },
-    version: number,
   ): void {
     const { catalog, findings } = this.#deps;
-    if (version >= 4 && this.#version < 4) {
-      for (const [database, { bytes }] of this.#limits)
-        this.#limits.set(database, { bytes, since: index, isMeasured: false });
-    }
-    this.#version = version;
     if (command?.kind === 'addReads') {
       for (const { database, count } of command.reads)
         if (catalog.isLive(database)) add(this.#reads, database, count);
@@ -94,7 +83,7 @@ export class UsageChecker {
     const code = result?.kind === 'rejected' ? result.code : undefined;
     const isOverQuota = code === 'QUOTA_EXCEEDED';
     return {
-      isKept: code !== 'OVERLOADED' && (!isOverQuota || this.#version < 4),
+      isKept: code !== 'OVERLOADED' && !isOverQuota,
       isLimited: command?.kind === 'atomic' && this.#limits.has(command.database),
       isOverQuota,
     };
@@ -115,7 +104,7 @@ export class UsageChecker {
 
   /** `command` has a slot. */
   onExecuted(command: AtomicCommand, outcome: CommitOutcome): void {
-    if (outcome.kind !== 'committed' || this.#version < 3) return;
+    if (outcome.kind !== 'committed') return;
     const count = command.mutations.length - (outcome.refusals?.length ?? 0);
     add(this.#writes, this.#deps.catalog.ownerOf(command.database), count);
   }

@@ -1,12 +1,11 @@
 /**
  * Uploads small blobs, chunk by chunk through any node, and commits them among the keys of the range workload. It also
  * repeats and omits chunks, aborts, stalls and dies, and uses databases that are being dropped. The oracle learns each
- * outcome from the log. From cluster version 6, it also sends blobs in the inline layout.
+ * outcome from the log. Some blobs are in the inline layout.
  */
 import type { Random } from '../../../base/random.ts';
 import { BlobClient, encodeAtomicRequest } from '../../../client/core/index.ts';
 import {
-  featureVersions,
   inlineBlob,
   inlineChunkKeys,
   uploadedBlob,
@@ -34,7 +33,6 @@ const mishapShare = 0.07;
 export type BlobWriterDeps = {
   readonly cluster: Cluster;
   readonly catalog: CatalogModel;
-  readonly oracle: { readonly clusterVersion: number };
   readonly random: Random;
   readonly script: RangeScript;
   /** Commits to the default database. */
@@ -67,8 +65,7 @@ export class BlobWriter {
     const { cluster, catalog, random } = this.#deps;
     while (!this.#isStopped) {
       const database = chance(random, 0.5) ? 0 : pick(random, catalog.sharedNumbers);
-      const isInline =
-        this.#deps.oracle.clusterVersion >= featureVersions.wholeBlobs && chance(random, 0.3);
+      const isInline = chance(random, 0.3);
       await (isInline ? this.#setInline(database) : this.#upload(database)).catch(ignoreCallError);
       await cluster.scheduler.sleep(between(random, 0, pauseMsMax));
     }

@@ -78,8 +78,7 @@ export class DatabaseOwner {
   async #runOneDatabase(): Promise<void> {
     const id = await this.#create();
     if (id === undefined) return;
-    if (replacesDatabases(this.#seed) && this.#clusterVersion >= 3 && !this.#isStopped)
-      await this.#replace(id);
+    if (replacesDatabases(this.#seed) && !this.#isStopped) await this.#replace(id);
     await this.#drop(id);
   }
 
@@ -92,7 +91,7 @@ export class DatabaseOwner {
   /** Returns undefined if it abandons a load. */
   async #create(): Promise<string | undefined> {
     const database = this.#nextDatabase();
-    if (!this.#mayLoad()) {
+    if (!this.#loads()) {
       await this.#retry(async () => await this.#client.createDatabase(database));
     } else if (!(await this.#load(database))) return undefined;
     await this.#fill(database.id);
@@ -144,17 +143,9 @@ export class DatabaseOwner {
     if (chance(this.#random, 0.3)) await this.#write(database ?? 0).catch(ignoreCallError);
   }
 
-  /** Half of the runs load their databases, once the cluster version allows it. */
-  #mayLoad(): boolean {
-    return this.#clusterVersion >= 2 && chance(streamOf(this.#seed, 'database loader'), 0.5);
-  }
-
-  get #clusterVersion(): number {
-    const { cluster } = this.#deps;
-    const versions = cluster.hosts.map(
-      ({ number }) => cluster.processOn(number)?.stateMachine.clusterVersion ?? 1,
-    );
-    return Math.max(...versions);
+  /** Half of the runs load their databases. */
+  #loads(): boolean {
+    return chance(streamOf(this.#seed, 'database loader'), 0.5);
   }
 
   async #load(database: { readonly name: string; readonly id: string }): Promise<boolean> {

@@ -52,9 +52,9 @@ function vanish({ left, lost }: Listening): void {
   left.abort();
 }
 
-/** Whether a run's messages, if it has any, use ordering keys. Until the upgrade, such messages are refused. */
-export function hasOrdering(seed: number, upgradeAtMs: number): boolean {
-  return upgradeAtMs <= 5000 && chance(streamOf(seed, 'ordering keys'), 0.8);
+/** Whether a run's messages, if it has any, use ordering keys. */
+export function hasOrdering(seed: number): boolean {
+  return chance(streamOf(seed, 'ordering keys'), 0.8);
 }
 
 export class QueueUsers {

@@ -16,8 +16,6 @@ import { Watcher } from './watcher.ts';
 /** Above the numbers of all other clients. */
 const numbers = { plain: 11, session: 12, blobWriter: 13, blobReader: 14 };
 const timing = { thinkMs: 250, timeoutMs: 1500, deadlineMs: 1500 };
-/** After a later upgrade, a run would show little but the version gate. */
-const upgradeAtMsMax = 5000;
 
 export type RangeUsers = {
   readonly clients: readonly User[];
@@ -27,10 +25,10 @@ export type RangeUsers = {
 };
 
 export function drawRangeUsers(
-  { seed, session, upgradeAtMs, regions }: { readonly seed: number } & Plan,
+  { seed, session, regions }: { readonly seed: number } & Plan,
   deps: { readonly cluster: Cluster; readonly oracle: ClientOracle; readonly findings: Findings },
 ): RangeUsers {
-  if (upgradeAtMs > upgradeAtMsMax || !isWorkloadEnabled(seed, 'ranges and blobs')) {
+  if (!isWorkloadEnabled(seed, 'ranges and blobs')) {
     return { clients: [], watchers: [], changeReaders: [] };
   }
   const { model, catalog } = deps.oracle;

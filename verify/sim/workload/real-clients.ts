@@ -24,7 +24,6 @@ const transientCodes: ReadonlySet<string> = new Set([
   'INDEX_NOT_READY',
   'OUTCOME_UNKNOWN',
   'TRANSACTION_CONFLICT',
-  'UPGRADE_REQUIRED',
 ]);
 
 type Options = {

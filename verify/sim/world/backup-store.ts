@@ -58,15 +58,11 @@ export class BackupStore {
   }
 
   folderOf(clusterId: string, history = this.#newestHistoryOf(clusterId)): BackupFolder {
-    const path = `${clusterId}/${history}`;
-    const folder = this.#folders.get(path) ?? new BackupFolder();
-    this.#folders.set(path, folder);
-    return folder;
+    return this.#folders.getOrInsertComputed(`${clusterId}/${history}`, () => new BackupFolder());
   }
 
   openKept(host: Host, deps: KeptBackupsDeps, engine: () => Engine): KeptBackups | undefined {
-    const states = this.#keptStates.get(host) ?? new KeptStates();
-    this.#keptStates.set(host, states);
+    const states = this.#keptStates.getOrInsertComputed(host, () => new KeptStates());
     return this.#keepsBackups ? states.open(deps, engine) : undefined;
   }
 

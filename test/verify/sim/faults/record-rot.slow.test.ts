@@ -16,7 +16,6 @@ test('a rotten record is repaired from a peer within a few runs, and nothing is 
       seed,
       seconds: 8,
       faults,
-      upgradeAtMs: 0,
       signingKeys: false,
       bookings: false,
       liveLists: false,

@@ -55,8 +55,8 @@ export class BlobModel {
   }
 
   /**
-   * Returns the commit that an inline blob stands for: that of an upload with the id `blob`. The workload sends such a
-   * blob only from cluster version 6, and no other commit has a chunk key.
+   * Returns the commit that an inline blob stands for: that of an upload with the id `blob`. No other commit of the
+   * workload has a chunk key.
    */
   asUpload(command: AtomicCommand, blob: number, now: number): AtomicCommand {
     const [header, ...rest] = command.mutations;

@@ -15,7 +15,6 @@ type Seen = {
   readonly result: string;
   /** A repeat gets that result. */
   readonly isKept: boolean;
-  readonly version: number;
   /** Whether the command's database has a limit on its size, and whether the node refused the command for a limit. */
   readonly isLimited: boolean;
   readonly isOverQuota: boolean;
@@ -36,8 +35,6 @@ type Data = {
   readonly space: number;
   /** It was once replaced, so it has all results of its entries. */
   isKept: boolean;
-  /** The index of a replacement before cluster version 5. */
-  staleBefore: number;
   swappedInAt: number;
   replaces: readonly Data[];
 };
@@ -69,24 +66,21 @@ export class IdempotencyModel {
   ): SessionVerdict | undefined {
     this.#counts[index] = this.#first.size;
     if (command?.kind !== 'atomic' || command.idempotency === undefined) return undefined;
-    const { result, isKept, version } = seen;
+    const { result, isKept } = seen;
     const { key, caller } = command.idempotency;
     const data = this.#dataOf(command.database);
     const name = nameOf(data, key);
     const request = identityOf({ ...command, database: 0 });
     const first = this.#first.get(name);
-    const isCommittedBefore = (found: First | undefined, bound: number): boolean =>
-      found?.request === request && found.result.startsWith('committed') && found.index < bound;
-    if (version >= 5 && isCommittedBefore(first, data.staleBefore)) return replaced;
     if (first?.request === request)
       return { kind: 'handled', result: first.result, isRepeat: true };
     if (first !== undefined) return handled('keyReused');
-    if (
-      data.replaces.some((old) =>
-        isCommittedBefore(this.#first.get(nameOf(old, key)), data.swappedInAt),
-      )
-    )
-      return replaced;
+    const isReplaced = data.replaces.some((old) => {
+      const found = this.#first.get(nameOf(old, key));
+      const isCommitted = found?.request === request && found.result.startsWith('committed');
+      return isCommitted && found.index < data.swappedInAt;
+    });
+    if (isReplaced) return replaced;
     const deadline = command.idempotency.deadlineMs || now + dayMs;
     if (now >= deadline || now + dayMs < deadline) return handled(`out of window at ${now}`);
     const user = caller === '*' ? undefined : caller;
@@ -103,12 +97,8 @@ export class IdempotencyModel {
     return this.#first.get(nameOf(this.#dataOf(database), key))?.result;
   }
 
-  onReplaced({ target, copy, kept }: Swap, index: number, version: number): void {
+  onReplaced({ target, copy, kept }: Swap, index: number): void {
     const [old, next] = [this.#dataOf(target), this.#dataOf(copy)];
-    if (version < 5) {
-      old.staleBefore = index;
-      return;
-    }
     if (!next.isKept) next.replaces = [old, ...old.replaces, ...next.replaces].slice(0, 4);
     next.swappedInAt = index;
     old.isKept = true;
@@ -123,15 +113,12 @@ export class IdempotencyModel {
   }
 
   #dataOf(database: number): Data {
-    const data = this.#data.get(database) ?? {
+    return this.#data.getOrInsertComputed(database, () => ({
       space: database,
       isKept: false,
-      staleBefore: 0,
       swappedInAt: 0,
       replaces: [],
-    };
-    this.#data.set(database, data);
-    return data;
+    }));
   }
 
   /** The model knows sizes only roughly. So it says when a user must be refused, and when a user may be refused. */

@@ -231,10 +231,9 @@ export class KvModel {
     if (content?.blob !== undefined) this.blobs.store(content.blob);
     if (content?.expiresAt === undefined) this.#deadlines.delete(key);
     else this.#deadlines.set(key, content.expiresAt);
-    const versions = this.#versions.get(key) ?? [];
+    const versions = this.#versions.getOrInsert(key, []);
     // The last change of one entry wins.
     if (versions.at(-1)?.index === index) versions.pop();
     versions.push({ index, ...content });
-    this.#versions.set(key, versions);
   }
 }

@@ -17,12 +17,11 @@ type Attempt = {
   until: number;
 };
 
-/** `history` is empty while the message is held (A-11). `version` is the cluster version at the enqueue. */
+/** `history` is empty while the message is held (A-11). */
 type Message = {
   readonly enqueue: Enqueue;
   readonly dueMs: number;
   readonly history: Attempt[];
-  readonly version: number;
 };
 
 /** The entry being applied, and its log time. */
@@ -131,8 +130,7 @@ export class QueueModel {
 
   /** True if every lease of the message must be in the log (A-17). */
   hasLoggedLeases(delivery: Delivery): boolean {
-    const message = this.#messages.get(nameOf(delivery));
-    return message?.enqueue.orderingKey !== undefined && message.version >= 5;
+    return this.#messages.get(nameOf(delivery))?.enqueue.orderingKey !== undefined;
   }
 
   /** Returns the positions of the acknowledgements whose deliveries are no longer valid. */
@@ -258,7 +256,6 @@ export class QueueModel {
     const message = {
       enqueue,
       dueMs: deadlineMs,
-      version: this.#version(),
       history: this.#firstOfKey(enqueue) === undefined ? [attempt] : [],
     };
     if (enqueue.deduplication !== undefined) {
@@ -292,12 +289,11 @@ export class QueueModel {
     );
   }
 
-  #remove(message: Message, { index, now }: At): void {
+  #remove(message: Message, { index }: At): void {
     this.#present.delete(message);
     const first = this.#firstOfKey(message.enqueue);
     if (first?.history.length !== 0) return;
-    const deadlineMs = this.#version() >= 5 ? first.dueMs : Math.max(first.dueMs, now);
-    first.history.push({ attempts: 0, deadlineMs, from: index, until: Infinity });
+    first.history.push({ attempts: 0, deadlineMs: first.dueMs, from: index, until: Infinity });
     this.releasedCount += 1;
   }
 
@@ -307,14 +303,13 @@ export class QueueModel {
     const { attempts, deadlineMs: dueMs } = this.#endAttempt(message, at);
     const waitMs = enqueue.backoffMs[attempts];
     if (waitMs !== undefined) {
-      const deadlineMs = (this.#version() >= 5 ? Math.max(at.now, dueMs) : at.now) + waitMs;
+      const deadlineMs = Math.max(at.now, dueMs) + waitMs;
       history.push({ attempts: attempts + 1, deadlineMs, from: at.index, until: Infinity });
       return [];
     }
     this.undeliveredCount += 1;
     const { topic = '' } = enqueue;
-    const letters = this.#deadLetters.get(topic) ?? [];
-    this.#deadLetters.set(topic, letters);
+    const letters = this.#deadLetters.getOrInsert(topic, []);
     letters.push({ isSized: this.#version() >= 7, isPurged: false });
     this.#remove(message, at);
     const value = { encoding: 'v8', bytes: enqueue.payload } as const;

@@ -15,8 +15,7 @@ export class StampModel {
   /** Call it first for each entry. `now` is its log time. */
   apply(entry: Entry, command: Command | undefined, now: number): void {
     const { index, term } = entry;
-    const isRise =
-      command?.kind === 'raiseClusterVersion' && command.term === term && command.version >= 5;
+    const isRise = command?.kind === 'raiseClusterVersion' && command.term === term;
     const reading = this.#isEnabled ? readingOf(entry) : isRise ? command.reading : undefined;
     this.#isEnabled ||= isRise;
     if (reading === undefined) return;

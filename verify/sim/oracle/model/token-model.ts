@@ -1,6 +1,6 @@
 /**
- * Reference model of access tokens. From cluster version 2 on, a repeated creation never restores a revoked token. It
- * covers only what the workload creates: one kind of token, for the default database.
+ * Reference model of access tokens. A repeated creation never restores a revoked token. The model covers only what the
+ * workload creates: one kind of token, for the default database.
  */
 import { idOfSharedToken } from '../../../../storage/index.ts';
 import type { Command } from '../../../../storage/index.ts';
@@ -9,11 +9,9 @@ export class TokenModel {
   /** Ids of live tokens, by hash. */
   readonly #live = new Map<string, string>();
   readonly #retired = new Set<string>();
-  #clusterVersion = 1;
 
   /** Applies the next entry. Returns the expected outcome and id if it creates or revokes a token. */
-  apply(command: Command | undefined, clusterVersion: number): string | undefined {
-    this.#clusterVersion = clusterVersion;
+  apply(command: Command | undefined): string | undefined {
     if (command?.kind === 'createToken') return this.#create(command.id, command.hash);
     return command?.kind === 'revokeToken' ? this.#revoke(command.id) : undefined;
   }
@@ -21,7 +19,7 @@ export class TokenModel {
   #create(id: string, hash: string): string {
     const live = this.#live.get(hash);
     if (live !== undefined) {
-      if (live !== id) this.#retire(id);
+      if (live !== id) this.#retired.add(id);
       return `done ${live}`;
     }
     if (this.#retired.has(id)) return 'exists ';
@@ -33,12 +31,8 @@ export class TokenModel {
     const [hash] = [...this.#live].find(([, live]) => live === id) ?? [];
     if (hash === undefined) return `notFound ${id}`;
     this.#live.delete(hash);
-    this.#retire(id);
-    this.#retire(idOfSharedToken(hash));
+    this.#retired.add(id);
+    this.#retired.add(idOfSharedToken(hash));
     return `done ${id}`;
-  }
-
-  #retire(id: string): void {
-    if (this.#clusterVersion >= 2) this.#retired.add(id);
   }
 }
