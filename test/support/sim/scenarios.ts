@@ -178,8 +178,9 @@ export const scenarios: readonly Scenario[] = [
     name: 'a new cluster rises to version 6 and sets its regions, although a voter is dead',
     regions: true,
     plan: inThreeRegions({ node: { replaceDeadAfterMs: undefined } }),
-    play: async (cluster, { until }) => {
+    play: async (cluster, { line, until }) => {
       cluster.retire(cluster.hosts[0]);
+      await line(/raising the cluster version/);
       await until(() => cluster.placement.isCommitted);
       return versionOn(cluster, cluster.leader) === 6;
     },

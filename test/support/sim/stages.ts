@@ -146,3 +146,12 @@ export const rottingLogs: Stage = underFaults(['log-rot'], {
   thinkMs: 300,
   node: { hasLogRot: true, checkpointIntervalMs: 3000, checkpointBytesMax: 32 * 1024 },
 });
+
+/** The rise of a new cluster begins late. Datagrams have no handshake, which would refuse a node that accepts no version. */
+export const lateRise: Stage = {
+  ...underFaults(['membership', 'transfer'], { node: { raftTransport: 'datagrams' } }),
+  script: ({ hosts, heldBack, scheduler }) => {
+    for (const host of hosts) heldBack.set(host, 0);
+    scheduler.after(5000, () => heldBack.clear());
+  },
+};

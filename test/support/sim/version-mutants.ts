@@ -1,6 +1,6 @@
 /** Mutants of the waits for a cluster version. */
 import type { SimMutant } from './apply-mutant.ts';
-import { inThreeRegions, underFaults } from './stages.ts';
+import { lateRise, underFaults } from './stages.ts';
 
 const early = { foundAs: 'N-6', seedsMax: 40 };
 const writeGate = { file: 'service/kv/gateway', find: `needed <= this.state.clusterVersion` };
@@ -18,8 +18,7 @@ export const versionMutants: readonly SimMutant[] = [
     file: 'node/rise',
     find: `clusterVersion >= oldestClusterVersion`,
     replace: `true`,
-    regions: true,
-    stage: { faults: [], plan: inThreeRegions() },
+    stage: lateRise,
   },
   {
     ...early,
