@@ -1,4 +1,4 @@
-/** What a search of the catalog finds. The client applies it too, because an older node ignores the search. */
+/** What a search of the catalog finds. */
 
 type Named = { readonly name: string; readonly id: string; readonly group?: string | undefined };
 type Labelled = {

@@ -37,7 +37,7 @@ export type TargetReport = {
 export type ProbeResult = {
   /** The nodes whose probes this node sees. */
   readonly nodeIds: readonly string[];
-  /** Absent if the probe is removed, and from release 0.2.0. */
+  /** Absent if the probe is removed. */
   readonly report?: TargetReport | undefined;
   /** The setting that continuous backup had last, while it is off. */
   readonly stopped?: BackupSetting | undefined;

@@ -2,7 +2,7 @@
 import { encodeUtf8, isWellFormed } from '../base/byte-arrays.ts';
 import { orderingKeyBytesMax } from './queue-limits.ts';
 
-/** Ends the topic of an ordered message. An older node would skip the key, but refuses such a topic. */
+/** Ends the topic of an ordered message. */
 export const orderedSuffix = '#ordered';
 
 /** Completes "... must be". */

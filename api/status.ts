@@ -88,7 +88,7 @@ export type NodeStatus = With<
     health?: NodeHealth;
     backup?: BackupStatus;
     warnings?: readonly NodeWarning[];
-    /** Release 0.1.0 omits both, which means 1. */
+    /** `kvorum status` also reads a node that is too old to report these two. */
     clusterVersion?: number;
     maxClusterVersion?: number;
     region?: string;

@@ -65,10 +65,6 @@ export function indexNamedBy(code: string | undefined, message: string): string 
 /** The released `kvorum/rate-limit` reads this refusal of an increment as "over the limit". */
 export const bigintOverflow = 'a bigint must stay between -(2^127 - 1) and 2^127 - 1';
 
-export function saysBigintOverflow(message: string): boolean {
-  return message.includes(bigintOverflow);
-}
-
 /** Begins a plain `TypeError`, as in Deno. The unstorage driver then stores a blob. */
 export const valueTooLarge = 'Value too large';
 
@@ -84,28 +80,11 @@ export function describeUnknownMethod(path: string): string {
   return `the method ${path} is not implemented here`;
 }
 
-/** Tells a node's UNIMPLEMENTED, which has no details, from that of a proxy. The last wording is that of grpc-js. */
+/** Tells the UNIMPLEMENTED of a node of 0.6.0, which has no details, from that of a proxy. The last wording is that of grpc-js. */
 export function saysUnknownMethod(message: string): boolean {
   return /^(?:the method \S+ is not implemented here|this method is not served on|only watches, |The server does not implement the method)/.test(
     message,
   );
-}
-
-/** How a node refuses a valid request that uses a feature of a later release. */
-const unknownFeatures = {
-  mutation: /^Invalid mutation kind or arguments: the kind \d+ is unknown\./,
-  indexSelection: /needs at least one key part/,
-  transactionChecks: /^key cannot be empty|^Too many checks.* 100 (?:are|checks) /,
-  ordering: /The name of a queue /,
-  claimRules: /^An issuer needs 1 to 8 audiences/,
-  views: /^The consistency 3 is unknown\./,
-};
-
-export function lacksFeature(
-  { reason, message }: Failure,
-  feature: keyof typeof unknownFeatures,
-): boolean {
-  return reason === undefined && unknownFeatures[feature].test(message);
 }
 
 // Texts that the command line and the console rearrange.

@@ -6,7 +6,7 @@
  *     key, "kvorum.blob", 1     the next 65,536 bytes ...
  *
  * One commit fits 11 chunks with the longest keys. Every write sets or deletes all 11, so no chunk of an earlier,
- * longer blob remains. From cluster version 6, nodes recognize this commit and this read, and keep the chunks outside the
+ * longer blob remains. Nodes recognize this commit and this read, and keep the chunks outside the
  * user's keys. So the order of the keys must not change.
  */
 import { isBytes } from '../base/realms.ts';

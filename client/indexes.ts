@@ -51,7 +51,7 @@ export type KvIndex = Pick<KvIndexOptions, 'on' | 'fields'> & {
   readonly failure: string;
   /** Entries that made the build fail. */
   readonly failedKeys: KvKey[];
-  /** True for an index from before cluster version 4, which omits entries whose field is an `ArrayBuffer`. */
+  /** True for an index of an early release, which omits entries whose field is an `ArrayBuffer`. Replace such an index. */
   readonly skipsArrayBuffers?: boolean;
 };
 

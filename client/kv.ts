@@ -297,7 +297,7 @@ export class Kv {
     return await getBlobStream(this.#calls, key, options ?? {});
   }
 
-  /** Like `delete`, and also removes the chunks of a small blob that was stored before cluster version 6. */
+  /** Like `delete`, and also removes the chunks of a small blob that an earlier release has stored as entries. */
   async deleteBlob(key: KvKey, options: KvCallOptions = {}): Promise<void> {
     checkArguments('kv.deleteBlob', arguments, this.#scope);
     await this.#commit({ ...emptyPlan, mutations: planDeleteBlob(key) }, options);
@@ -568,7 +568,7 @@ export class Kv {
     await this.#calls.close();
   }
 
-  /** Implements `holdingKeys`. @internal */
+  /** Runs `work` after the earlier calls on `keys`, and before the later ones. Its calls on them must pass `options`. @internal */
   async [holdsKeys]<T>(
     keys: readonly KvKey[],
     limits: KvCallOptions,

@@ -395,7 +395,7 @@ async function openDirectory(
   const { isDataDirectory, openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
   const clock = new ClientClock();
   const deps = { clock: withWall(clock, clock.date), random: new SystemRandom(), log };
-  // In version 0.1.0, `{ path: ':memory:' }` created a directory, whose data must stay reachable.
+  // `{ path: ':memory:' }` once created a directory, whose data must stay reachable.
   const inMemory = isMemory || (path === memoryPath && !isDataDirectory(path));
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const { time } = node;
@@ -431,9 +431,7 @@ async function openDirectory(
 
 /** Returns true if the response came from a web server or a node's HTTP port, not from Kvorum's gRPC listener. */
 function isNotGrpcListener(error: KvorumCallError): boolean {
-  return (
-    isNonGrpcServer(error) || (error.code === 'GRPC' && error.grpcCode === grpcCodes.UNIMPLEMENTED)
-  );
+  return isNonGrpcServer(error) || error.grpcCode === grpcCodes.UNIMPLEMENTED;
 }
 
 async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened> {

@@ -244,7 +244,7 @@ export type KvEnqueueOptions = {
   deduplicationKey?: string | undefined;
   /**
    * The queue's messages with this key are delivered one at a time, in the order of their enqueues. 1 to 128 bytes of
-   * UTF-8. Needs cluster version 4.
+   * UTF-8.
    */
   orderingKey?: string | undefined;
 };
@@ -306,7 +306,7 @@ export type KvMutation = { key: KvKey } & (
 /** What `increment` can add: a number, a bigint or a `KvU64`. */
 export type KvCounterValue = number | bigint | Operand;
 
-/** The range that the result of an `increment` must be in. Needs cluster version 5. */
+/** The range that the result of an `increment` must be in. */
 export type KvBounds = {
   /** The lowest result that is allowed. */
   min?: KvCounterValue | undefined;
@@ -347,7 +347,7 @@ export type KvCommitResult = {
 export type KvEnqueueResult = KvCommitResult & {
   /** Names the message for `cancel`. Not enumerable, so the result still equals Deno's. */
   readonly id: string;
-  /** True if the message was dropped for its `deduplicationKey`, and otherwise absent. Needs cluster version 4. */
+  /** True if the message was dropped for its `deduplicationKey`, and otherwise absent. */
   readonly duplicate?: boolean;
 };
 

@@ -154,7 +154,7 @@ export type Enqueue = {
   readonly payload: Uint8Array;
   /** Earliest delivery time in Unix ms. */
   readonly deadlineMs: number;
-  /** Minimum log time until delivery. Absent only in legacy entries, which also lack `topic` and `deduplication`. */
+  /** Minimum log time until delivery. Absent only in old log entries, which also lack `topic` and `deduplication`. */
   readonly delayMs?: number;
   /** Encoded keys that receive the payload if it is never acknowledged. */
   readonly keysIfUndelivered: readonly Uint8Array[];

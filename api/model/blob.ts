@@ -5,7 +5,7 @@
  *                key, "kvorum.blob", n   chunk n
  *     uploaded   key                     { blob: 2, bytes }    chunks are uploaded first, outside the users' keys
  *
- * From cluster version 6, clients still write and read a small blob in the inline layout, but nodes store it as uploaded.
+ * Clients write and read a small blob in the inline layout, but nodes store it as uploaded.
  *
  * Changing a limit below changes the log format (N-6).
  */

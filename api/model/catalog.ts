@@ -1,7 +1,7 @@
 /** Databases, tokens and signing keys. Changing a limit changes the log format (N-6). */
 
 export const tokenLimits = {
-  /** For each database. Before cluster version 4, for the cluster. */
+  /** For each database. */
   tokensMax: 100_000,
   /** A database can always store this many. */
   tokensReserved: 100,
@@ -16,7 +16,7 @@ export const signingAlgorithms = ['ES256', 'EdDSA', 'RS256'] as const;
 
 export type SigningAlgorithm = (typeof signingAlgorithms)[number];
 
-/** Verifies the tokens that an application signs for its users (U-2). Needs cluster version 4. */
+/** Verifies the tokens that an application signs for its users (U-2). */
 export type PublicSigningKey = {
   /** The `kid` of its tokens; unique in its database. */
   readonly id: string;
@@ -28,7 +28,7 @@ export type PublicSigningKey = {
 /** `admin` allows everything. The others give read-write or read-only access to one database. */
 export type TokenKind = 'admin' | 'full' | 'readOnly';
 
-/** Restricts a token that is not an admin token. Needs cluster version 3. */
+/** Restricts a token that is not an admin token. */
 export type TokenScope = {
   /** Encoded keys. The token reaches only these and the keys under them; with none, the whole database. */
   readonly prefixes: readonly Uint8Array[];
@@ -38,7 +38,7 @@ export type TokenScope = {
 
 /**
  * Gives the database `id` the data of the copy, and moves its own into a new database. The copy is dropped, so a repeated
- * command cannot undo the first. Needs cluster version 3.
+ * command cannot undo the first.
  */
 export type Replacement = {
   /** In the log, empty for the default database, whose id apply does not know. */

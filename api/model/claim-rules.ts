@@ -1,4 +1,4 @@
-/** What an issuer asks of the claims of a token (U-9). Needs cluster version 6. */
+/** What an issuer asks of the claims of a token (U-9). */
 import { selectionOf, type IndexCondition } from './index-selection.ts';
 import { decodeKey } from './key-codec.ts';
 

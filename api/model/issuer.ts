@@ -1,4 +1,4 @@
-/** An identity provider whose tokens a database accepts (U-6). Needs cluster version 5. */
+/** An identity provider whose tokens a database accepts (U-6). */
 import type { ISetIssuerRequest } from '../../protos/gen/signing.ts';
 import type { PublicSigningKey } from './catalog.ts';
 import { hasRules, canonicalRules, validateRules, type ClaimRules } from './claim-rules.ts';

@@ -1,5 +1,5 @@
 /**
- * Loading a database in steps, so that it appears whole or not at all. Needs cluster version 2.
+ * Loading a database in steps, so that it appears whole or not at all.
  *
  *     begin --> staged --- records, blobs ---------> staged --- publish ---> live
  *                  \------------- dropDatabase, or idle -------------------> dropped
@@ -40,7 +40,7 @@ export type LoadAction =
       /** Unix ms; 0 for none. */
       readonly expiresAt: number;
     }
-  /** Gives whole blobs to the entries that have their headers. Needs `featureVersions.wholeBlobs`. */
+  /** Gives whole blobs to the entries that have their headers. */
   | { readonly kind: 'blobs'; readonly blobs: readonly LoadedBlob[] }
   | { readonly kind: 'publish' };
 

@@ -17,7 +17,7 @@ export function resultAllowanceOf({ bytes }: Pick<Quota, 'bytes'>): number | und
   return bytes === 0 ? undefined : Math.max(bytes, allowanceBytesMin);
 }
 
-/** The counts are totals since the database was created, or since cluster version 3. */
+/** The counts are totals since the database was created, or since its cluster began to count. */
 export type Usage = {
   readonly reads: number;
   readonly writes: number;

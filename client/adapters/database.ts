@@ -50,11 +50,9 @@ export class Database {
     const leftMs = (): number => Math.max(0, limitMs - (clock.monotonic() - beganAt));
     let hasWaited = this.#kv === undefined;
     const kv = await this.opened(limitMs);
-    // A client before 0.5.0 has no state.
-    const { connection }: Partial<Pick<Kv, 'connection'>> = toObject(kv);
-    if (failFast && connection?.state === 'offline') {
+    if (failFast && kv.connection.state === 'offline') {
       hasWaited = true;
-      await checkWithin(connection, leftMs());
+      await checkWithin(kv.connection, leftMs());
     }
     if (timeoutMs === undefined) return { kv, call: {} };
     return { kv, call: { timeoutMs: hasWaited ? leftMs() : timeoutMs } };
@@ -111,12 +109,13 @@ function reopen(error: unknown): AnyKv {
   return open();
 }
 
+/** Also refuses a client before 0.6.0, which has no `user`. Such a client may drop the conditions of a write. */
 function isKv(kv: unknown): kv is Kv {
-  return 'setBlob' in Object(kv);
+  return 'setBlob' in Object(kv) && 'user' in Object(kv);
 }
 
 function notKv(): TypeError {
   return new TypeError(
-    "the option kv must be a database from Kvorum's openKv, as in { kv: openKv(url) }",
+    "the option kv must be a database from Kvorum's openKv, as in { kv: openKv(url) }, with a client of 0.6.0 or later",
   );
 }

@@ -4,7 +4,8 @@ import expressSession from 'express-session';
 import type { Session, SessionData, Store } from 'express-session';
 import { RecentCache } from '../../base/recent-cache.ts';
 import { badArgument } from '../internal/keys.ts';
-import { localTime } from '../internal/markers.ts';
+import { readsTime } from '../internal/markers.ts';
+import type { Kv } from '../kv.ts';
 import type { KvKey } from '../types.ts';
 import { checkKnownOptions } from './known-options.ts';
 import { Storage, type StorageOptions } from './storage.ts';
@@ -167,7 +168,7 @@ export class SessionStore extends expressSession.Store {
     if (version === undefined) return await this.#storage.touch([id], lifeMs);
     const { key, versionstamp, expireAt } = version;
     const { kv, call } = await this.#storage.begin();
-    const [now, slackMs] = [localTime(kv), renewalShareMin * lifeMs];
+    const [now, slackMs] = [kv[readsTime](), renewalShareMin * lifeMs];
     // Alone, the expiry would deceive a server whose clock is behind the cluster's.
     const isRecent = Math.abs(now - (this.#renewals.get(id)?.at ?? NaN)) < slackMs;
     if (isRecent && Math.abs(now + lifeMs - expireAt) < slackMs) return true;
@@ -177,8 +178,8 @@ export class SessionStore extends expressSession.Store {
     return ok;
   }
 
-  #noteRenewal(id: string, kv: object): void {
-    this.#renewals.add({ key: id, bytes: renewalBytes + 2 * id.length, at: localTime(kv) });
+  #noteRenewal(id: string, kv: Kv): void {
+    this.#renewals.add({ key: id, bytes: renewalBytes + 2 * id.length, at: kv[readsTime]() });
   }
 
   /** A request's session, which has methods, is in use: its lifetime starts anew, whichever clock its date came from. */

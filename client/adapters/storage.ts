@@ -8,7 +8,7 @@ import { saysValueTooLarge } from '../../base/pinned-messages.ts';
 import type { Kv } from '../kv.ts';
 import { badArgument } from '../internal/keys.ts';
 import { ifPresent } from '../internal/markers.ts';
-import { holdingKeys } from '../order/held-keys.ts';
+import { holdsKeys } from '../order/held-keys.ts';
 import type { KvCallOptions, KvEntryMaybe, KvKey, KvKeyPart } from '../types.ts';
 import { Database, requireSource, type Access, type AnyKv } from './database.ts';
 
@@ -145,11 +145,11 @@ export class Storage {
       await kv.atomic().setExpiry(key, null).set(key, value, expiry).commit(options);
     };
     if (!mayNeedBlob(write)) return await replaceEntry(call);
-    await holdingKeys(kv, [key], call, async (held) => {
+    await kv[holdsKeys]([key], call, async (held) => {
       if (await fitsEntry(value, () => replaceEntry(held))) return;
       const isAbsent = async (): Promise<boolean> =>
         (await kv.get(key, held)).versionstamp === null;
-      // This saves an upload, and is the only check with a client before 0.6.0.
+      // This saves an upload.
       if (await isAbsent()) return;
       const options = { ...held, ...expiry, [ifPresent]: true };
       await kv.setBlob(key, toBlob(value), options).catch(async (error: unknown) => {
@@ -165,8 +165,7 @@ export class Storage {
     const commits = divide(writes);
     if (commits.length <= 1 && !writes.some(mayNeedBlob)) await writeAll(kv, commits, call);
     else
-      await holdingKeys(
-        kv,
+      await kv[holdsKeys](
         writes.map(({ key }) => key),
         call,
         (held) => writeAll(kv, commits, held),
@@ -177,8 +176,7 @@ export class Storage {
   async takeMany(paths: readonly Path[]): Promise<boolean[]> {
     const writes = paths.flatMap((path) => this.#plan({ path, value: '', lifeMs: 0 }));
     const { kv, call } = await this.begin();
-    return await holdingKeys(
-      kv,
+    return await kv[holdsKeys](
       writes.map(({ key }) => key),
       call,
       async (held) => {
@@ -407,7 +405,6 @@ async function valueOf(
   return entry.versionstamp === null ? undefined : entry.value;
 }
 
-/** A stream, because before cluster version 6 a `Uint8Array` is stored as several entries, which a later `set` leaves behind. */
 async function* toBlob(value: string | Uint8Array): AsyncGenerator<Uint8Array> {
   if (isBytes(value)) return yield* [Uint8Array.of(formats.bytes), value];
   const isJson = loneSurrogate.test(value);

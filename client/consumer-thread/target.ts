@@ -11,7 +11,7 @@ export type Target = ChannelOptions & {
 };
 
 export function channelsTo(target: Target, clock: Clock): (endpoint: string) => Channel {
-  const pin = new ClusterPin(target.endpoints, target.cluster);
+  const pin = new ClusterPin(target.endpoints, { known: target.cluster });
   return (endpoint) => new Channel(endpoint, target, { clock, pin });
 }
 

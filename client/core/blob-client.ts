@@ -5,7 +5,6 @@ import { uploadBlob, type BlobChunk, type BlobPieces, type UploadedBlob } from '
 import { cancelledError } from './call-failures.ts';
 import { encodeConsistency, type ReadConsistency } from './codec/kv-codec.ts';
 import { KvorumCallError } from './errors.ts';
-import { explainUnknownMethod } from './older-nodes.ts';
 import { failureAt, resumableStream, type ResumableDeps } from './streams/resumable-stream.ts';
 import type { CallOptions } from './router.ts';
 import type { SeenCommits } from './streams/seen-commits.ts';
@@ -142,7 +141,7 @@ export class BlobClient {
 /** None of these calls changes an entry, whatever became of it. */
 function explainBlobFailure(error: unknown): unknown {
   const isUnknown = error instanceof KvorumCallError && error.outcome === 'unknown';
-  return explainUnknownMethod(isUnknown ? error.withOutcome('not-applied') : error, 'stream blobs');
+  return isUnknown ? error.withOutcome('not-applied') : error;
 }
 
 function decodeHead({

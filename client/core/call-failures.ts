@@ -67,8 +67,9 @@ export function statusError(
 ): KvorumCallError {
   const { code: grpcCode, message, details } = end;
   const lacksMethod = grpcCode === grpcCodes.UNIMPLEMENTED && saysUnknownMethod(message);
-  return new KvorumCallError(message, {
-    code: bareCodes[grpcCode] ?? 'GRPC',
+  const advice = lacksMethod ? `; if ${endpoint} runs an older release, finish the upgrade` : '';
+  return new KvorumCallError(message + advice, {
+    code: lacksMethod ? 'UPGRADE_REQUIRED' : (bareCodes[grpcCode] ?? 'GRPC'),
     // A proxy has no route while it reloads its configuration.
     retryable: grpcCode === grpcCodes.UNAVAILABLE || grpcCode === grpcCodes.NOT_FOUND,
     outcome: lacksMethod ? 'not-applied' : 'unknown',
@@ -76,6 +77,12 @@ export function statusError(
     endpoint,
     ...(details && decodeFailureDetail(details)),
   });
+}
+
+/** Returns true if a node, and not a proxy, has refused a method that the node lacks. */
+export function isUnknownMethod(error: unknown): error is KvorumCallError {
+  if (!(error instanceof KvorumCallError)) return false;
+  return error.grpcCode === grpcCodes.UNIMPLEMENTED && error.outcome === 'not-applied';
 }
 
 export function toCallError(end: CallEnd, endpoint: string): KvorumCallError {

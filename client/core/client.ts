@@ -26,7 +26,6 @@ import {
 import { isThrottled, KvorumCallError, notApplied } from './errors.ts';
 import { deadlineError } from './call-failures.ts';
 import { isControlFlow } from './control-flow.ts';
-import { explainingOrdering, explainUnknownMethod } from './older-nodes.ts';
 import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
@@ -63,7 +62,7 @@ export type CoreOptions = {
   /** The default timeout of a call, retries included. */
   readonly timeoutMs: number;
   /** The default of `ReadConsistency.monotonic`. Default: false. */
-  readonly monotonic?: boolean;
+  readonly monotonic?: boolean | undefined;
 };
 
 export type CoreDeps = RouterDeps & {
@@ -245,7 +244,7 @@ export class CoreClient {
     const response = this.router.call(options, policies.write, (channel, timing) =>
       channel.unary(kvMethods.Atomic.path, request, timing),
     );
-    return this.#decodeOutcome(await explainingOrdering(write.enqueues, response));
+    return this.#decodeOutcome(await response);
   }
 
   /** Like `atomic`, but resends the write after an unknown outcome too. `key` must be new. */
@@ -276,13 +275,10 @@ export class CoreClient {
           ? this.#encodeWrite(write, undefined, { key, deadlineMs: 1 })
           : request;
       };
-      const sent = this.#callIdempotent(path, request, limits, (same) => same, {
+      const bytes = await this.#callIdempotent(path, request, limits, (same) => same, {
         attempts,
         requestFor,
         hasPredecessors: write.after !== undefined,
-      });
-      const bytes = await explainingOrdering(write.enqueues, sent).catch((error: unknown) => {
-        throw attempts.mayBeApplied ? error : explainUnknownMethod(error, 'serve this client');
       });
       const { outOfWindow } = response.decode(bytes);
       if (!outOfWindow) return this.#decodeOutcome(bytes);
@@ -303,19 +299,14 @@ export class CoreClient {
       open: async (ttl, limits) =>
         (await this.call(kvMethods.OpenSession, { ttlMs: ttl }, limits)).session,
       close: (session, limits) => this.call(kvMethods.CloseSession, { session }, limits),
-      atomic: (write, session, limits) => {
-        const request = this.#encodeWrite(write, session);
-        return explainingOrdering(
-          write.enqueues,
-          this.#callIdempotent(
-            kvMethods.Atomic.path,
-            request,
-            limits,
-            this.#decodeOutcome,
-            write.after && { hasPredecessors: true },
-          ),
-        );
-      },
+      atomic: (write, session, limits) =>
+        this.#callIdempotent(
+          kvMethods.Atomic.path,
+          this.#encodeWrite(write, session),
+          limits,
+          this.#decodeOutcome,
+          write.after && { hasPredecessors: true },
+        ),
     };
     try {
       return await ClientSession.open(ttlMs, calls, options);

@@ -1,14 +1,8 @@
 /** Manages indexes. The node validates, waits and words the errors. These calls reject with `KvorumCallError`. */
 import { indexMethods } from '../../api/index-methods.ts';
 import { toCreateRequest, type NewIndex } from '../../api/model/index.ts';
-import { isError } from '../../base/realms.ts';
 import type * as wire from '../../protos/gen/index.ts';
 import type { CoreClient } from './client.ts';
-import {
-  explainingUnknownMethods,
-  explainUnknownSelection,
-  isUnknownMethod,
-} from './older-nodes.ts';
 
 /** A verification stops once it has found this many. */
 const problemsMax = 100;
@@ -19,16 +13,12 @@ export class IndexCalls {
   readonly #client: Pick<CoreClient, 'call'>;
 
   constructor(client: Pick<CoreClient, 'call'>) {
-    this.#client = explainingUnknownMethods(client);
+    this.#client = client;
   }
 
   /** Does not wait for the build. */
   create(definition: NewIndex): Promise<wire.CreateIndexResponse> {
-    return this.#client
-      .call(indexMethods.CreateIndex, toCreateRequest(definition))
-      .catch((error: unknown) => {
-        throw definition.prefix?.length ? explainUnknownSelection(error, definition) : error;
-      });
+    return this.#client.call(indexMethods.CreateIndex, toCreateRequest(definition));
   }
 
   async list(filter: wire.IListIndexesRequest = {}): Promise<readonly IndexInfo[]> {
@@ -36,12 +26,8 @@ export class IndexCalls {
     return (await this.#client.call(indexMethods.ListIndexes, request)).indexes;
   }
 
-  /** Like `list`, but a release without indexes has none. */
   listIfSupported(filter?: wire.IListIndexesRequest): Promise<readonly IndexInfo[]> {
-    return this.list(filter).catch((error: unknown) => {
-      if (isError(error) && isUnknownMethod(error.cause)) return [];
-      throw error;
-    });
+    return this.list(filter);
   }
 
   /** Rejects with INDEX_CONFLICT if the build fails, and with INDEX_NOT_FOUND if the index is dropped. */

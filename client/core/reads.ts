@@ -18,7 +18,6 @@ import { KvorumCallError } from './errors.ts';
 import { attemptTiming } from './attempt.ts';
 import { emptyResponseError } from './call-failures.ts';
 import { afterSilence } from './link-pace.ts';
-import { checkTransaction, explainUnknownMethod, requireExpiries } from './older-nodes.ts';
 import { ReleasedViews } from './released-views.ts';
 import { failureAt } from './streams/resumable-stream.ts';
 import type { CallOptions, RetryPolicy, Router } from './router.ts';
@@ -74,7 +73,7 @@ export class Reads {
       view.release = () => this.#released.add(keeper, versionstamp);
     }
     seen.addEntries(result.entries, result.readAt.versionstamp);
-    return requireExpiries(result, options);
+    return result;
   }
 
   /** See `CoreClient.validate`. */
@@ -83,14 +82,10 @@ export class Reads {
     const { path, request, response } = kvMethods.Validate;
     const bytes = request.encode({ checks }).finish();
     const attempts = new ReadAttempts({}, this.#deps);
-    try {
-      const verdict = await router.call(options, attempts, (channel, call) =>
-        channel.unary(path, bytes, attemptTiming(call, clock.wall() + attempts.begin(channel))),
-      );
-      return response.decode(verdict).failedChecks;
-    } catch (error) {
-      throw explainUnknownMethod(error, checkTransaction);
-    }
+    const verdict = await router.call(options, attempts, (channel, call) =>
+      channel.unary(path, bytes, attemptTiming(call, clock.wall() + attempts.begin(channel))),
+    );
+    return response.decode(verdict).failedChecks;
   }
 
   /** See `CoreClient.list`. */
@@ -126,9 +121,8 @@ export class Reads {
       attempts.succeed(page.readAt);
       // A list also shows which keys are absent.
       seen.add(page.readAt.versionstamp);
-      yield requireExpiries(page, selector);
-      for await (const message of rest)
-        yield requireExpiries(decodeListResponse(message), selector);
+      yield page;
+      for await (const message of rest) yield decodeListResponse(message);
     } finally {
       await rest.return();
     }

@@ -17,7 +17,6 @@ import {
 import type { Connection } from './connection.ts';
 import type { KvorumCallError } from './errors.ts';
 import { transferMsMax, type LinkPace } from './link-pace.ts';
-import { explainUnknownMutation } from './older-nodes.ts';
 import type { ResumableDeps } from './streams/resumable-stream.ts';
 import { roundRobin, StreamRoute, type StreamRouteDeps } from './streams/stream-route.ts';
 import type { TokenSource } from './token-source.ts';
@@ -157,13 +156,12 @@ export class Router {
       // A call with a short timeout cannot tell whether the node hangs, but a probe can.
       if (error.code === 'DEADLINE_EXCEEDED' || error.code === 'NO_LEADER') this.nearest?.recheck();
       failures += 1;
-      const failure = explainUnknownMutation(error);
-      const reported = lastFailure.record(failure);
+      const reported = lastFailure.record(error);
       const hasOthers = near !== undefined || failures < this.channels.length;
-      const shouldRetry = policy.mayRetry(failure) || (hasOthers && isDiverged(failure));
-      if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw failure;
+      const shouldRetry = policy.mayRetry(error) || (hasOthers && isDiverged(error));
+      if (!shouldRetry || this.#isClosed || limits.signal?.aborted === true) throw error;
       const needsLeader = policy.purpose !== 'eventual';
-      connection?.warning?.onFailure(failure, { beganAt: attemptedAt, timeoutMs, needsLeader });
+      connection?.warning?.onFailure(error, { beganAt: attemptedAt, timeoutMs, needsLeader });
       this.#leave(channel);
       this.hints?.forget(channel);
       const movedAt = channel.pace?.movedAt ?? -Infinity;
@@ -172,13 +170,13 @@ export class Router {
         limits.deadline = asMonotonicMs(movedAt + timeoutMs);
       }
       // Every endpoint would pass the write on to the same leader.
-      const isOverloaded = purpose === 'write' && failure.code === 'OVERLOADED';
+      const isOverloaded = purpose === 'write' && error.code === 'OVERLOADED';
       const pauseMs = isOverloaded || failures % this.channels.length === 0 ? backoffMs : 0;
       // An attempt that times out would turn a known outcome into an unknown one.
-      const neededMs = failure.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
+      const neededMs = error.code === 'NO_LEADER' ? leaderlessMsMin : attemptMsMin;
       if (clock.monotonic() + pauseMs + neededMs >= limits.deadline) throw reported;
       // Not before this point: a call that has run out of time may just have had too little.
-      if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel, isDown(channel, failure));
+      if (policy.mayBeImpossible !== true) this.nearest?.avoid(channel, isDown(channel, error));
       else if (this.nearest !== undefined) purpose = 'write';
       attemptedAt = clock.monotonic() + pauseMs;
       return pauseMs;

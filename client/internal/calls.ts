@@ -31,7 +31,6 @@ import { timeoutMsMax, type CallOptions } from '../core/router.ts';
 import type { KvClient } from '../core/client.ts';
 import { Connection } from '../core/connection.ts';
 import { CurrentUser } from '../core/current-user.ts';
-import { OlderNodes } from '../core/older-nodes.ts';
 
 export type CallsDeps = {
   readonly client: KvClient;
@@ -80,7 +79,6 @@ export class Calls {
   readonly callbacks: Callbacks;
   /** Set by the first transaction that lines up. */
   rivals: Rivals | undefined;
-  readonly olderNodes: OlderNodes;
   readonly isolatesRequests: boolean;
   readonly sender: Sender;
   readonly scope: Scope;
@@ -113,8 +111,7 @@ export class Calls {
     this.random = deps.random;
     const { isolatesRequests = false } = deps;
     this.isolatesRequests = isolatesRequests;
-    this.olderNodes = new OlderNodes(clock);
-    this.order = new CallOrder(clock, this.olderNodes, options.timeoutMs, isolatesRequests);
+    this.order = new CallOrder(clock, options.timeoutMs, isolatesRequests);
     this.connection = deps.connection ?? new Connection(clock);
     this.user = deps.user ?? new CurrentUser(undefined, { clock, timeoutMs: options.timeoutMs });
     this.connection.prober = {
@@ -308,7 +305,7 @@ export class Calls {
     return ticket;
   }
 
-  /** Implements `holdingKeys`. */
+  /** Implements the method `holdsKeys` of `Kv`. */
   holdKeys<T>(
     keys: readonly Uint8Array[],
     options: KvCallOptions & Placed,

@@ -1,15 +1,10 @@
-/** What an adapter uses of a client beyond the public API. Adapters are bundled apart, and may get a client before 0.5.0. */
+/** What an adapter uses of a client beyond the public API. Adapters are bundled apart, and may be of another release than the client. */
 
-/** Marks a `Kv` that sends the bounds of `increment`. An older client drops them. */
+/** Without this mark on a `Kv`, the rate limiter of 0.6.0 does not use the bounds of `increment`. */
 export const sendsBounds = Symbol.for('kvorum.sendsBounds');
 
 /** Names the method of `Kv` that returns the wall time, which `advanceTime` moves too. */
 export const readsTime = Symbol.for('kvorum.readsTime');
-
-export function localTime(kv: object): number {
-  const timed: { [readsTime]?(): number } = kv;
-  return timed[readsTime]?.() ?? Date.now();
-}
 
 /** On the error of an `openKv` that reached no node: a function that opens the same database with `lazy`. */
 export const opensLazily = Symbol.for('kvorum.opensLazily');
@@ -17,7 +12,7 @@ export const opensLazily = Symbol.for('kvorum.opensLazily');
 /** On the web client's `openKv`: the same function without the promise, so that a provider has its client in the first render. */
 export const opensNow = Symbol.for('kvorum.opensNow');
 
-/** An option of `watch` and `watchList` whose value is a `HookState`. The client's writes then wait for the stream. */
+/** An option of `watch` and `watchList` whose value is a `HookState`. The client's writes then wait for the stream. The symbol's name is released. */
 export const forHook = Symbol.for('kvorum.isShown');
 
 /** The client keeps a live list's last page here. A longer list that starts with that page fetches only the rest. */

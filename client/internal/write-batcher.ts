@@ -12,13 +12,12 @@ import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import { Commit, type CommitCalls } from '../order/commit.ts';
 import type { Ticket } from '../order/ticket.ts';
 import type { Deadline } from './deadline.ts';
-import { countPlain, expires, lacksRepeatedKeys } from './older-batches.ts';
 
 /** Limits per batch, well below the server's limits for one write. */
 const commitsMax = 256;
 const keyBytesMax = 64 * 1024;
 const tickBytesMax = 64 * 1024;
-/** Higher, because an older cluster takes one batch of a key in each round trip. */
+/** Higher, because without chains a key gets only one batch in each round trip. */
 const waitingBytesMax = 512 * 1024;
 /** With these, a node refuses the whole batch for one key or value. */
 const mutationRefusals = ['PERMISSION_DENIED', 'INVALID_REQUEST'];
@@ -74,8 +73,7 @@ export class WriteBatcher {
     const last = order.lines.lastOn(key);
     let batch = last ? this.#unsent.get(last) : this.#open;
     if (onlyWaiting && batch === this.#open) batch = undefined;
-    if (!last && (onlyWaiting || !this.#defer || bytes > tickBytesMax || expires(mutation)))
-      return undefined;
+    if (!last && (onlyWaiting || !this.#defer || bytes > tickBytesMax)) return undefined;
     // A batch has one timeout, of which a write that joins must have most.
     const isOld = last && batch && batch.deadline.leftMs < 0.75 * batch.deadline.timeoutMs;
     const isNew = !batch || isOld || !fits(batch, mutation, bytes);
@@ -160,7 +158,7 @@ export class WriteBatcher {
     return this.#sendParts(commit, mutations, deadline);
   }
 
-  /** Takes several requests if a node postpones the rest of the batch or refuses a write, or the cluster is older. */
+  /** Takes several requests if a node postpones the rest of the batch or refuses a write. */
   async #sendParts(
     commit: Commit,
     mutations: readonly Mutation[],
@@ -171,8 +169,7 @@ export class WriteBatcher {
     let results: Results = [];
     for (let deadline = first; results.length < mutations.length; deadline = calls.deadlineOf({})) {
       const rest = mutations.slice(results.length);
-      const isOlder = calls.olderNodes.lacks('repeatedKeys');
-      const part = rest.slice(0, Math.min(countMax, isOlder ? countPlain(rest) : Infinity));
+      const part = rest.slice(0, countMax);
       if (deadline !== first || part.length < rest.length) commit.split();
       const write = { checks: [], mutations: part, areSeparate: part.length > 1, isPartial: true };
       try {
@@ -180,8 +177,7 @@ export class WriteBatcher {
       } catch (error) {
         const failure = isError(error) ? error : new Error(String(error));
         const code = error instanceof KvorumCallError ? error.code : '';
-        if (lacksRepeatedKeys(code, part)) calls.olderNodes.onRefused('repeatedKeys');
-        else if (part.length > 1 && mutationRefusals.includes(code))
+        if (part.length > 1 && mutationRefusals.includes(code))
           results = results.concat(await this.#sendApart(commit, part, code, failure));
         else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
       }
@@ -225,9 +221,7 @@ function hasSuccess(results: Results): boolean {
 /** Leaves out the commits that the node postponed, because the batch changes too many index entries. */
 function resultsOf(count: number, outcome: AtomicOutcome): Results {
   if (outcome.kind !== 'committed') throw new TypeError('Failed to set value');
-  // A single mutation, or an older node that applied the batch as one commit.
-  if (outcome.areSeparate !== true)
-    return Array.from({ length: count }, () => formatVersionstamp(outcome.versionstamp));
+  if (count === 1) return [formatVersionstamp(outcome.versionstamp)];
   const results: (string | Error)[] = [...versionstampsUpTo(outcome.versionstamp, count)];
   const { refusals = [] } = outcome;
   for (const refusal of refusals) results[refusal.position] = toError(refusal);

@@ -15,7 +15,6 @@ import { predecessorsMax } from '../../api/limits.ts';
 import type { Predecessor } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { notApplied } from '../core/errors.ts';
-import type { OlderNodes } from '../core/older-nodes.ts';
 import type { Deadline } from '../internal/deadline.ts';
 import { WaitingCalls } from '../internal/waiting-calls.ts';
 import { Heartbeats, silenceMs } from './heartbeats.ts';
@@ -27,11 +26,12 @@ import { barrierPauseMs, UnknownWrites } from './unknown-writes.ts';
 const pollMs = 2;
 /** Progress reaches a later call at most this often in a default timeout, because a line may be very long. */
 const renewalsMax = 32;
+/** After a proxy has refused to carry a chain, commits wait for their predecessors for this long. */
+const unchainedMs = 60_000;
 
 export class CallOrder {
   readonly lines: KeyLines;
   readonly #clock: Clock;
-  readonly #olderNodes: OlderNodes;
   readonly #renewalMs: number;
   /** Only as in workerd, where a promise belongs to one request. There, a waiting call polls. */
   readonly #heartbeats: Heartbeats | undefined;
@@ -43,11 +43,11 @@ export class CallOrder {
    * retry would send them all again. So after a refusal, chains grow only with successes.
    */
   #depthMax = Infinity;
+  #unchainedUntil: number | undefined;
   #waitCount = 0;
 
-  constructor(clock: Clock, olderNodes: OlderNodes, timeoutMs: number, isolatesRequests: boolean) {
+  constructor(clock: Clock, timeoutMs: number, isolatesRequests: boolean) {
     this.#clock = clock;
-    this.#olderNodes = olderNodes;
     this.#renewalMs = timeoutMs / renewalsMax;
     this.#heartbeats = isolatesRequests
       ? new Heartbeats(clock, (ticket) => this.#finish(ticket))
@@ -61,7 +61,7 @@ export class CallOrder {
     });
     this.lines = new KeyLines(
       () => clock.monotonic(),
-      () => !olderNodes.lacks('predecessors'),
+      () => this.#mayChain(),
     );
   }
 
@@ -117,6 +117,11 @@ export class CallOrder {
     this.#depthMax = 0;
   }
 
+  /** The route cannot carry commits that name predecessors, as through a proxy that refuses `Web.Multiplex`. */
+  onChainUnsupported(): void {
+    this.#unchainedUntil = this.#clock.monotonic() + unchainedMs;
+  }
+
   /** Returns true if a call waits for this ticket, directly or not. */
   isAwaited(ticket: Ticket): boolean {
     let isFound = false;
@@ -150,9 +155,12 @@ export class CallOrder {
   #mayStart(ticket: Ticket): boolean {
     ticket.nameNothing();
     if (ticket.pendingCount === 0) return true;
-    if (ticket.owner?.mayFollow !== true) return false;
-    if (this.#olderNodes.lacks('predecessors')) return ticket.followsOnlyAppends;
+    if (ticket.owner?.mayFollow !== true || !this.#mayChain()) return false;
     return ticket.nameSent(predecessorsMax, this.#depthMax);
+  }
+
+  #mayChain(): boolean {
+    return this.#unchainedUntil === undefined || this.#clock.monotonic() >= this.#unchainedUntil;
   }
 
   #startIfDue(ticket: Ticket): void {

@@ -24,7 +24,6 @@ import { invariant } from '../../base/invariant.ts';
 import type { AtomicOutcome, AtomicWrite } from '../core/codec/kv-codec.ts';
 import { isControlFlow } from '../core/control-flow.ts';
 import { isThrottled, KvorumCallError, notApplied } from '../core/errors.ts';
-import { lacksPredecessors, type OlderNodes } from '../core/older-nodes.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import type { Deadline } from '../internal/deadline.ts';
 import type { Barrier } from './barrier.ts';
@@ -64,7 +63,6 @@ export type Send = (
 /** See the class `Calls`. */
 export type CommitCalls = {
   readonly order: CallOrder;
-  readonly olderNodes: OlderNodes;
   readonly sender: {
     commit(write: AtomicWrite, deadline: Deadline, send: Send): Promise<AtomicOutcome>;
   };
@@ -183,9 +181,10 @@ export class Commit implements Owner {
   #mustRepeat(error: unknown): boolean {
     if (!(error instanceof KvorumCallError) || error.outcome !== 'not-applied') return false;
     const isEarly = error.code === 'OUT_OF_ORDER' || isThrottled(error);
+    const isUnsupported = error.code === 'UPGRADE_REQUIRED';
     if (isEarly) this.#calls.order.onChainRefused();
-    else if (lacksPredecessors(error)) this.#calls.olderNodes.onRefused('predecessors');
-    return isEarly || lacksPredecessors(error);
+    else if (isUnsupported) this.#calls.order.onChainUnsupported();
+    return isEarly || isUnsupported;
   }
 
   #enter(next: CommitState): void {

@@ -1,5 +1,5 @@
 /** Lets an operation of several requests keep one place in the order of calls. Adapters are bundled apart, hence `Symbol.for`. */
-import type { KvCallOptions, KvKey } from '../types.ts';
+import type { KvCallOptions } from '../types.ts';
 import type { Commit } from './commit.ts';
 import type { Ticket } from './ticket.ts';
 
@@ -13,17 +13,5 @@ export function isPlaced(options: KvCallOptions & Placed): boolean {
   return options[heldTicket] !== undefined;
 }
 
-/** Names a method of `Kv`. A client before 0.5.0 lacks it. */
+/** Names the method of `Kv` that holds keys. */
 export const holdsKeys = Symbol.for('kvorum.holdsKeys');
-
-/** Runs `work` after the earlier calls on `keys`, and before the later ones. Its calls on them must pass `options`. */
-export function holdingKeys<T>(
-  kv: object,
-  keys: readonly KvKey[],
-  limits: KvCallOptions,
-  work: (options: KvCallOptions) => Promise<T>,
-): Promise<T> {
-  const holder: { [holdsKeys]?(...args: [typeof keys, KvCallOptions, typeof work]): Promise<T> } =
-    kv;
-  return holder[holdsKeys]?.(keys, limits, work) ?? work(limits);
-}

@@ -62,14 +62,14 @@ export class KeyLines {
   /** When each busy key stops being busy. A line may end between two bursts. */
   readonly #busyUntil = new Map<number, number>();
   readonly #now: () => number;
-  readonly #keepsOrder: () => boolean;
+  readonly #mayChain: () => boolean;
   #deletionCount = 0;
   #tick = 0;
   #isTickEnding = false;
 
-  constructor(now: () => number, keepsOrder: () => boolean) {
+  constructor(now: () => number, mayChain: () => boolean) {
     this.#now = now;
-    this.#keepsOrder = keepsOrder;
+    this.#mayChain = mayChain;
   }
 
   /** For tests. */
@@ -130,10 +130,10 @@ export class KeyLines {
     // A commit that has a predecessor anyway joins the chain, so that the next commit needs to name only one. A commit with
     // checks joins it too: if the first of several such commits fails for another reason, the third could beat the second.
     const wantsChain = use.checks !== undefined || line?.after?.isOver === false;
-    const isChained = isVisibleToReads && wantsChain && this.#keepsOrder();
+    const isChained = isVisibleToReads && wantsChain && this.#mayChain();
     const isConcurrent = isUnordered && line.allowsConcurrent && !isChained;
     const after = isConcurrent ? line.after : line?.last;
-    ticket.follow(after, hasTarget(target, 'newKey'));
+    ticket.follow(after);
     const last = line
       ? Ticket.join([line.last, ticket], isConcurrent ? undefined : ticket)
       : ticket;

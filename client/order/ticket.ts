@@ -38,7 +38,6 @@ export class Ticket<Own extends Owner | undefined = Owner | undefined> {
   #isJoin = false;
   /** Of a join: a part that follows the other parts, and so has named them if it is sent. */
   #lead: Ticket | undefined;
-  #followsOnlyAppends = true;
   /** Stays after the state `sent`, because the retries of later commits still name this commit. */
   #name: Predecessor | undefined;
   /** The commits that this commit names, and the length of the longest chain of such names. */
@@ -85,11 +84,6 @@ export class Ticket<Own extends Owner | undefined = Owner | undefined> {
     return this.#later !== undefined;
   }
 
-  /** An older cluster gets appends without an order, so such a call need not wait there. */
-  get followsOnlyAppends(): boolean {
-    return this.#followsOnlyAppends;
-  }
-
   /** The lines that end with this ticket, unless a later ticket has joined them. */
   get fingerprints(): readonly number[] | undefined {
     return this.#fingerprints;
@@ -109,11 +103,10 @@ export class Ticket<Own extends Owner | undefined = Owner | undefined> {
     return named && (() => named.flatMap((each) => each.#pendingName() ?? []));
   }
 
-  follow(earlier: Ticket | undefined, isAppend = false): void {
+  follow(earlier: Ticket | undefined): void {
     if (!earlier || earlier === this || earlier.#state === 'over') return;
     const isOlder = earlier.#number < this.#number;
     invariant(isOlder || this.#isJoin, 'a ticket follows only older tickets');
-    this.#followsOnlyAppends &&= isAppend;
     if (earlier.#later?.at(-1) === this) return;
     (earlier.#later ??= []).push(this);
     (this.#earlier ??= []).push(earlier);

@@ -78,8 +78,7 @@ export class Attempt {
 
   constructor(calls: Calls, { limits, listedBefore, isReadOnly, wantsView }: Plan) {
     this.isReadOnly = isReadOnly;
-    this.view =
-      wantsView && !calls.olderNodes.lacks('viewsAndCounts') ? new View(calls, limits) : undefined;
+    this.view = wantsView ? new View(calls, limits) : undefined;
     this.#listedBefore = listedBefore;
     this.#calls = calls;
     this.#limits = limits;
@@ -194,8 +193,7 @@ export class Attempt {
     );
     const hasUnknownKeys = own.some((each) => index || !hasTarget(each, 'key'));
     // Each written key needs a check of its own.
-    if (hasUnknownKeys || own.length > checksMax || this.#calls.olderNodes.lacks('viewsAndCounts'))
-      return undefined;
+    if (hasUnknownKeys || own.length > checksMax) return undefined;
     const writes = new OwnWrites(own, this.#calls.codec, true);
     const { keys } = writes;
     const stored = await this.#getStored(keys, undefined);
@@ -349,7 +347,7 @@ export class Attempt {
 
   async #findIndex(key: Uint8Array): Promise<IndexInfo | undefined> {
     const limits = this.#limits ?? {};
-    this.#indexes ??= withIndexes(this.#calls, [], limits, (all) => all.listIfSupported());
+    this.#indexes ??= withIndexes(this.#calls, [], limits, (all) => all.list());
     return (await this.#indexes).find(({ name }) => compareBytes(encodeKey([name]), key) === 0);
   }
 

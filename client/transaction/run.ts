@@ -4,8 +4,7 @@ import { hexOf } from '../../base/byte-arrays.ts';
 import type { Timer } from '../../base/clock.ts';
 import { nextTurn } from '../../base/waits.ts';
 import type { AtomicOutcome, AtomicWrite, ClientCheck } from '../core/codec/kv-codec.ts';
-import { isUnavailable, KvorumCallError } from '../core/errors.ts';
-import { explainRefusedChecks, lacksViewsOrCounts } from './older-checks.ts';
+import { isUnavailable } from '../core/errors.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import type { Calls } from '../internal/calls.ts';
 import { checkSizes } from '../internal/commit.ts';
@@ -113,8 +112,7 @@ export class TransactionRun<T> {
         this.#callbackMs = clock.monotonic() - startedAt;
         result = await this.#conclude(attempt, called);
       } catch (error) {
-        if (isRefusedCount(attempt, error)) this.#calls.olderNodes.onRefused('viewsAndCounts');
-        else if (!isViewLost(error)) throw error;
+        if (!isViewLost(error)) throw error;
         continue;
       } finally {
         attempt.end();
@@ -143,7 +141,7 @@ export class TransactionRun<T> {
     }
   }
 
-  /** A view or a turn ends the conflicts, unless the cluster lacks them, or plain writes cause the conflicts. */
+  /** A view or a turn ends the conflicts, unless plain writes cause the conflicts. */
   get #needsPause(): boolean {
     const { count } = this.#conflicts;
     return this.#wantsView ? count > 1 : !this.#hasTurn && count !== conflictsBeforeTurn;
@@ -258,13 +256,8 @@ export class TransactionRun<T> {
     } catch (error) {
       if (error === timeUp || error instanceof OutcomeUnknownError || isUnavailable(error))
         throw error;
-      if (isRefusedCount(attempt, error)) throw error;
-      // No other reads would help.
-      if (error instanceof KvorumCallError && error.code === 'UPGRADE_REQUIRED') return { error };
       // The refused writes may have been computed from inconsistent reads.
-      return (
-        (await this.#validate(attempt, reads.checks)) ?? { error: explainRefusedChecks(error) }
-      );
+      return (await this.#validate(attempt, reads.checks)) ?? { error };
     }
     if (conflict === undefined) return result;
     const isCondition = (at: number): boolean => at >= reads.checks.length && at < checks.length;
@@ -311,7 +304,7 @@ export class TransactionRun<T> {
       if (checks.length > checksMax || checks.some(rangeOfCheck)) {
         return await this.#calls.reads.validate(checks, limits);
       }
-      // Nodes of every release serve a get, and this many values always fit in one response.
+      // This many values always fit in the response to one get.
       return await attempt.findFailed(checks, false);
     });
     return failedChecks.length > 0 ? { failedChecks } : undefined;
@@ -362,9 +355,4 @@ export class TransactionRun<T> {
 function idOf(check: ClientCheck): string {
   const range = rangeOfCheck(check);
   return range ? `${hexOf(range.start)} ${hexOf(range.end)}` : hexOf(check.key);
-}
-
-/** The next attempt lists the keys instead. */
-function isRefusedCount({ reads }: Attempt, error: unknown): boolean {
-  return lacksViewsOrCounts(error) && reads.checks.some(({ count }) => count);
 }

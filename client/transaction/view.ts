@@ -3,7 +3,6 @@ import { viewIdleMsMax } from '../../api/limits.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { ClientView } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import { lacksViewsOrCounts } from './older-checks.ts';
 import type { Calls } from '../internal/calls.ts';
 import { inView, type ViewedOptions } from '../internal/reads.ts';
 import { unordered } from '../order/held-keys.ts';
@@ -30,7 +29,7 @@ export class View {
     this.#limits = limits;
   }
 
-  /** False before the first read, and if the cluster has no views. Reads are then ordinary strong reads. */
+  /** False before the first read. */
   get isOpen(): boolean {
     return this.#handle.versionstamp !== undefined;
   }
@@ -38,18 +37,12 @@ export class View {
   /** Runs `read` with options that lead into the view. */
   async read<T>(options: KvReadOptions, read: (options: ViewedOptions) => Promise<T>): Promise<T> {
     await (this.#opening ??= this.#open());
-    if (!this.isOpen) return await read(options);
     for (let tries = 1; ; tries += 1) {
       try {
         return await read({ ...options, ...unordered, [inView]: this.#handle });
       } catch (error) {
-        const isOlder = lacksViewsOrCounts(error);
-        if (!isOlder && !isViewLost(error)) throw error;
-        const isHopeless = !isOlder && this.#handle.isLost === true;
-        if (tries < triesMax && !this.#isClosed && !isHopeless) continue;
-        if (!isOlder || !(error instanceof KvorumCallError)) throw error;
-        this.#calls.olderNodes.onRefused('viewsAndCounts');
-        throw Object.assign(error, { code: 'VIEW_NOT_FOUND' });
+        const isHopeless = tries === triesMax || this.#isClosed || this.#handle.isLost === true;
+        if (!isViewLost(error) || isHopeless) throw error;
       }
     }
   }
@@ -64,13 +57,8 @@ export class View {
   }
 
   async #open(): Promise<void> {
-    try {
-      await this.#calls.reads.touchView({ ...this.#limits, [inView]: this.#handle });
-      this.#keepAlive();
-    } catch (error) {
-      if (!lacksViewsOrCounts(error)) throw error;
-      this.#calls.olderNodes.onRefused('viewsAndCounts');
-    }
+    await this.#calls.reads.touchView({ ...this.#limits, [inView]: this.#handle });
+    this.#keepAlive();
   }
 
   #keepAlive(): void {

@@ -1,22 +1,23 @@
 /**
- * gRPC calls to one endpoint. Unary KV calls share a pipelined stream, or fall back to separate calls if the node does
- * not support it. `call-failures.ts` determines the outcome of a failed call.
+ * gRPC calls to one endpoint. Unary KV calls share a pipelined stream, or fall back to separate calls if a starting node
+ * or a proxy refuses that stream. `call-failures.ts` determines the outcome of a failed call.
  */
 import { kvMethods } from '../../api/methods.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
-import { saysUnknownMethod } from '../../base/pinned-messages.ts';
 import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/index.ts';
 import {
   cancelledError,
   deadlineError,
   emptyResponseError,
+  isUnknownMethod,
   toCallError,
 } from '../core/call-failures.ts';
 import { afterSilence, type LinkPace } from '../core/link-pace.ts';
 import type { TokenSource } from '../core/token-source.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
+import { findTooOld, statusPaths } from './old-nodes.ts';
 import { pipelineTagOf } from './pipeline-codec.ts';
 import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
 import type { KvorumCallError } from '../core/errors.ts';
@@ -48,8 +49,10 @@ type ConnectionState = {
   pipeline: Pipeline | undefined;
   /** A stream has one set of headers, so a renewed token needs a new pipeline. */
   pipelineToken?: string | undefined;
-  /** The node's version does not support pipelining, or the calls are gRPC-Web. */
+  /** The pipeline was refused, or the calls are gRPC-Web. */
   lacksPipeline: boolean;
+  /** The node gets only calls of `statusPaths`. */
+  readonly isTooOld: boolean;
 };
 
 export class Channel implements ClientChannel {
@@ -58,6 +61,7 @@ export class Channel implements ClientChannel {
   readonly openBidi: ClientChannel['openBidi'];
   readonly #link: Link;
   readonly #clock: Clock;
+  readonly #pin: ClusterPin | undefined;
   readonly #tokens: TokenSource | undefined;
   #state: ConnectionState | undefined;
   #nodeState: NodeState | undefined;
@@ -84,6 +88,7 @@ export class Channel implements ClientChannel {
     this.openBidi = isWebEndpoint(endpoint) ? undefined : this.#openBidi.bind(this);
     this.isInProcess = dial !== undefined;
     this.#clock = clock;
+    this.#pin = pin;
     this.#tokens = tokens;
     const { tls, isBackground } = options;
     this.#link = new Link(
@@ -132,9 +137,9 @@ export class Channel implements ClientChannel {
     return response.catch(async (error: unknown) => {
       if (!(error instanceof PipelineUnsupportedError)) throw error;
       state.lacksPipeline = true;
-      const { message } = error;
+      const { message, cause } = error;
       // A proxy may have passed the write on.
-      if (path === kvMethods.Atomic.path && !saysUnknownMethod(message))
+      if (path === kvMethods.Atomic.path && !isUnknownMethod(cause))
         throw toCallError(
           { kind: 'unknown', reason: 'lost', message: `the pipeline was refused: ${message}` },
           this.endpoint,
@@ -161,7 +166,7 @@ export class Channel implements ClientChannel {
     const timeoutMs = deadline - this.#clock.wall();
     if (signal?.aborted === true) throw cancelledError(endpoint, false);
     if (timeoutMs <= 0) throw deadlineError(endpoint, false);
-    if (state === undefined) throw unconnectedError(endpoint);
+    if (state === undefined || !this.#mayCall(state, path)) throw this.#unsentError();
     const messages = new ResponseStream(endpoint, isNewest);
     const fields = headersOf({ token: token ?? this.#tokens?.latest });
     const call = state.connection.stream(path, messages, { timeoutMs, fields });
@@ -189,8 +194,9 @@ export class Channel implements ClientChannel {
     const { endpoint } = this;
     const state = this.#currentState();
     const response = new ResponseStream(endpoint);
-    const call = state?.connection.stream(path, response, { fields: headersOf({ token }) });
-    if (state === undefined || call === undefined) response.fail(unconnectedError(endpoint));
+    const connection = state && this.#mayCall(state, path) ? state.connection : undefined;
+    const call = connection?.stream(path, response, { fields: headersOf({ token }) });
+    if (state === undefined || call === undefined) response.fail(this.#unsentError());
     else {
       response.attach(call);
       this.#keepAlive(state);
@@ -229,13 +235,29 @@ export class Channel implements ClientChannel {
     if (this.#state?.connection !== connection) {
       // The old pipeline would keep its retired connection open.
       this.#state?.pipeline?.drain();
-      this.#state = {
-        connection,
-        pipeline: undefined,
-        lacksPipeline: isWebEndpoint(this.endpoint),
-      };
+      const isTooOld = this.#findTooOld() !== undefined;
+      const lacksPipeline = isTooOld || isWebEndpoint(this.endpoint);
+      this.#state = { connection, pipeline: undefined, lacksPipeline, isTooOld };
     }
     return this.#state;
+  }
+
+  #mayCall({ connection, isTooOld }: ConnectionState, path: string): boolean {
+    if (!isTooOld || statusPaths.has(path)) return true;
+    // The node may only be catching up, so the next attempt asks the node again.
+    if (connection.callsInFlight === 0) connection.close();
+    return false;
+  }
+
+  #findTooOld(): KvorumCallError | undefined {
+    return findTooOld(this.endpoint, this.#pin?.versions.get(this.endpoint));
+  }
+
+  #unsentError(): KvorumCallError {
+    return (
+      this.#findTooOld() ??
+      toCallError({ kind: 'unsent', message: 'there is no connection' }, this.endpoint)
+    );
   }
 
   #pipelineOn(state: ConnectionState, token: string | undefined): Pipeline {
@@ -279,10 +301,6 @@ async function* readAll(
   } finally {
     onExit();
   }
-}
-
-function unconnectedError(endpoint: string): KvorumCallError {
-  return toCallError({ kind: 'unsent', message: 'there is no connection' }, endpoint);
 }
 
 function headersOf({ token, database }: CallerClaims): readonly Field[] {

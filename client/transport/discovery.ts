@@ -9,6 +9,7 @@ import { isError, toObject } from '../../base/realms.ts';
 import { ConnectError, HandshakeError, NetworkDeniedError, withinMs } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
 import { notApplied } from '../core/errors.ts';
+import { findTooOld } from './old-nodes.ts';
 import { NotHttp2Error, openSession } from './web-session.ts';
 
 /** As in Deno. A server that has accepted the connection is there, however slow it is. */
@@ -22,18 +23,14 @@ export type Discovery =
   | {
       readonly kind: 'node';
       readonly clusterId: string;
-      readonly clusterVersion: number;
       readonly database: string | undefined;
       readonly dataPath: string | undefined;
     }
-  /** It responds as version 0.1.0 does, which neither identifies itself nor serves calls at the URL. */
-  | { readonly kind: 'oldNode'; readonly databaseId: string }
-  /** Another server, or a refusal. `status` is absent if it does not speak HTTP/2. Version 0.1.0 refuses without a token. */
+  /** Another server, or a refusal. `status` is absent if it does not speak HTTP/2. */
   | {
       readonly kind: 'other';
       readonly reason: string;
       readonly status?: number;
-      readonly isOldNode?: boolean;
     }
   /** Nothing responds, or only a proxy that reaches nothing. `isFinal`: waiting will not help. */
   | { readonly kind: 'silent'; readonly reason: string; readonly isFinal: boolean };
@@ -42,12 +39,13 @@ type DiscoveryOptions = {
   readonly token?: string | undefined;
   readonly tls?: TlsTrust | undefined;
   readonly connectMs: number;
-  /** Asks the node to ignore a path that cannot be a name, as the preload of version 0.1.0 did. */
+  /** Asks the node to ignore a path that cannot be a name, as a URL that was written for Deno may have. */
   readonly allowsAnyPath?: boolean;
 };
 
 type Response = { readonly status: number; readonly text: string };
 
+/** Rejects with `KvorumCallError` if the node is too old, or the network is denied. */
 export async function discover(
   url: URL,
   { token, tls, connectMs, allowsAnyPath = false }: DiscoveryOptions,
@@ -63,14 +61,7 @@ export async function discover(
       ':path': url.pathname + url.search,
       ...fieldsOf(token, allowsAnyPath),
     };
-    const found = interpret(url, await request(session, headers, exchangeBody));
-    const lacksToken = found.kind === 'other' && found.status === 401 && token === undefined;
-    if (found.kind !== 'oldNode' && !lacksToken) return found;
-    // Any server may send such a response, but this probe is Kvorum's.
-    const probe = await request(session, { ':path': new URL('livez', url).pathname });
-    const isOldNode = probe.text === 'ok\n';
-    if (found.kind === 'other') return { ...found, isOldNode };
-    return isOldNode ? found : anotherServer(url);
+    return interpret(url, await request(session, headers));
   } catch (error) {
     if (!(error instanceof ConnectError)) throw error;
     if (error instanceof NetworkDeniedError)
@@ -97,7 +88,7 @@ export async function fetchesOtherServer(url: string, token: string | undefined)
     });
     const { status } = response;
     const { kind } = interpret(new URL(url), { status, text: await response.text() });
-    return kind === 'other' || kind === 'oldNode';
+    return kind === 'other';
   } catch {
     return false;
   }
@@ -112,11 +103,7 @@ function fieldsOf(token: string | undefined, allowsAnyPath: boolean): Record<str
 }
 
 /** Rejects with `ConnectError`. */
-function request(
-  session: ClientHttp2Session,
-  headers: OutgoingHttpHeaders,
-  body?: string,
-): Promise<Response> {
+function request(session: ClientHttp2Session, headers: OutgoingHttpHeaders): Promise<Response> {
   return new Promise((resolve, reject) => {
     const fail = (): void => reject(new ConnectError('the server sent no response'));
     if (session.closed || session.destroyed) {
@@ -125,7 +112,7 @@ function request(
     }
     let status = 0;
     let text = '';
-    const stream = session.request({ ...headers, 'content-length': body?.length });
+    const stream = session.request({ ...headers, 'content-length': exchangeBody.length });
     stream.setEncoding('utf8').on('error', fail).on('close', fail);
     stream.on('response', (head) => {
       status = head[':status'] ?? 0;
@@ -135,7 +122,7 @@ function request(
       if (text.length > responseCharactersMax) resolve({ status, text });
     });
     stream.on('end', () => (status === 0 ? fail() : resolve({ status, text })));
-    stream.end(body);
+    stream.end(exchangeBody);
   });
 }
 
@@ -150,15 +137,14 @@ function interpret(url: URL, { status, text }: Response): Discovery {
   const isLocal = (path: string): boolean =>
     path.endsWith('v2') && URL.canParse(path, url.href) && new URL(path, url).origin === url.origin;
   if (dataPath !== undefined && !isLocal(dataPath)) return anotherServer(url);
-  if (clusterId !== undefined && isClusterId(clusterId)) {
-    const clusterVersion = Number(valueAt(metadata, 'kvorum', 'clusterVersion'));
-    const database = textAt(metadata, 'kvorum', 'database');
-    return { kind: 'node', clusterId, clusterVersion, database, dataPath };
-  }
-  const databaseId = textAt(metadata, 'databaseId');
-  return dataPath === undefined || databaseId === undefined || /^[0-]+$/.test(databaseId)
-    ? anotherServer(url)
-    : { kind: 'oldNode', databaseId };
+  if (clusterId === undefined || !isClusterId(clusterId)) return anotherServer(url);
+  const tooOld = findTooOld(url.href, {
+    clusterVersion: Number(valueAt(metadata, 'kvorum', 'clusterVersion')),
+    latestClusterVersion: Number(valueAt(metadata, 'kvorum', 'latestClusterVersion') ?? 0),
+  });
+  if (tooOld?.retryable === false) throw tooOld;
+  if (tooOld) return { kind: 'silent', reason: tooOld.message, isFinal: false };
+  return { kind: 'node', clusterId, database: textAt(metadata, 'kvorum', 'database'), dataPath };
 }
 
 /** A busy node, or a proxy that reaches no node, may send such a status. It does not show who serves the URL. */

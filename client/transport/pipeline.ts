@@ -61,7 +61,7 @@ export type PipelineDeps = {
   readonly onNodeState: (nodeState: NodeState) => void;
 };
 
-/** The node's version does not support pipelining. No request was applied. */
+/** A starting node or a proxy has refused the stream. `cause` is the refusal. */
 export class PipelineUnsupportedError extends Error {
   override readonly name = 'PipelineUnsupportedError';
 }
@@ -243,7 +243,10 @@ export class Pipeline {
       Boolean(this.#deps.fields?.length);
     for (const { wasSent, reject, removeAbortListener } of pending) {
       removeAbortListener?.();
-      if (isUnsupported) reject(new PipelineUnsupportedError(end.message));
+      if (isUnsupported)
+        reject(
+          new PipelineUnsupportedError(end.message, { cause: toCallError(end, this.#endpoint) }),
+        );
       else if (isRefused) reject(refusalOf(end, wasSent, this.#endpoint));
       else reject(toCallError(wasSent ? asLost(end) : asUnsent(end), this.#endpoint));
     }

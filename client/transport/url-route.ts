@@ -2,12 +2,9 @@
  * Decides how to reach the database at a URL. The URL itself is always enough. The cluster's gRPC ports are faster and
  * fail over without a load balancer, so they come first if they are reachable and belong to the URL's cluster.
  */
-import { createHash } from 'node:crypto';
-import { isClusterId } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
 import { parseEndpoint } from '../../net/index.ts';
 import type { TlsTrust } from '../../net/index.ts';
-import { featureVersions, defaultDatabaseId } from '../../api/model/index.ts';
 import { firstBackoffMs, retry } from '../core/attempt.ts';
 import { Channel } from './channel.ts';
 import { ClusterPin } from './cluster-pin.ts';
@@ -88,8 +85,6 @@ class Router {
   readonly #clock: Clock;
   /** The gRPC endpoints that may be tried. */
   readonly #grpc: readonly string[];
-  /** `#grpc` has the port after the URL's, where a node with that URL would listen by default. */
-  readonly #hasNextPort: boolean;
 
   constructor(url: URL, options: RouteOptions, clock: Clock) {
     this.#url = url;
@@ -102,7 +97,6 @@ class Router {
         (url.protocol === 'http:' || endpoint.startsWith('https://')) &&
         mayDial(parseEndpoint(endpoint)),
     );
-    this.#hasNextPort = this.#isListed(grpcEndpointOf(url, 1));
   }
 
   async route(connectMs: number): Promise<Route | NoRoute> {
@@ -111,30 +105,24 @@ class Router {
     if (unasked !== undefined) return unasked;
     const found = await discover(this.#url, { ...this.#options, connectMs }, this.#clock);
     if (found.kind === 'node') return await this.#toNode(found);
-    if (found.kind === 'oldNode') return await this.#toOldNode(found.databaseId);
     if (found.kind === 'silent') return (await this.#standIn()) ?? found;
-    // A gRPC listener responds with 415. An old node does not say who it is without a token, which gRPC may not need.
+    // A gRPC listener responds with 415.
     const isListener = found.status === 415 && this.#isListed(grpcEndpointOf(this.#url, 0));
-    const isOurs = isListener || (found.isOldNode === true && this.#isMeant);
-    return (isOurs ? await this.#viaGrpc(new ClusterPin(this.#grpc)) : undefined) ?? found;
+    return (isListener ? await this.#viaGrpc(new ClusterPin(this.#grpc)) : undefined) ?? found;
   }
 
   async #toNode(node: Extract<Discovery, { readonly kind: 'node' }>): Promise<Route | NoRoute> {
-    const { clusterId, clusterVersion, database, dataPath } = node;
+    const { clusterId, database, dataPath } = node;
     const known = { clusterId, endpoint: this.#url.href };
-    const strict = new ClusterPin(this.#grpc, { known });
-    // During an upgrade, a named node may be unable to identify itself. It serves for failover, but never comes first.
-    const mayHaveOldMembers =
-      clusterVersion < featureVersions.identify && this.#options.named !== undefined;
-    const pin = new ClusterPin(this.#grpc, { known, mayHaveOldMembers });
+    const pin = new ClusterPin(this.#grpc, { known });
     if (dataPath === undefined) {
       const reason = `${this.#url.href} needs a token: open it with { endpoints: [url], token }`;
-      const route = await this.#viaGrpc(strict);
-      return route ? { ...route, pin, database } : { kind: 'other', reason, status: 401 };
+      const route = await this.#viaGrpc(pin);
+      return route ? { ...route, database } : { kind: 'other', reason, status: 401 };
     }
     const urls = new Set([this.#url, ...this.#options.urls]);
     const web = [...urls].map((url) => new URL(dataPath, url).href);
-    const first = await this.#firstReachable(strict, probeMs.optional);
+    const first = await this.#firstReachable(pin, probeMs.optional);
     // A named node that is down now may be back when it is needed. A guessed port is given up.
     const grpc = first === undefined && this.#options.named === undefined ? [] : this.#grpc;
     const ordered = first === undefined ? [...web, ...grpc] : [first, ...grpc, ...web];
@@ -142,34 +130,18 @@ class Router {
   }
 
   /**
-   * The id of the default database, a UUID of version 8, is derived from the cluster id. Where that cannot be compared,
-   * only endpoints that are meant for this URL are used.
-   */
-  async #toOldNode(databaseId: string): Promise<Route | NoRoute> {
-    const accepts = ({ clusterId }: Partial<Identity>): boolean =>
-      clusterId !== undefined && isClusterId(clusterId) && databaseId[14] === '8'
-        ? defaultDatabaseId(clusterId, createHash) === databaseId
-        : this.#isMeant;
-    const reason = `${this.#url.href} is a node of version 0.1.0, which needs its gRPC port to be reachable too`;
-    const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));
-    return route ?? { kind: 'other', reason };
-  }
-
-  /**
    * Uses the gRPC endpoints in place of a URL that does not respond: the default URL, or one whose port a node reports as
    * its HTTP port. The end of the path must then be a database, because a proxy's prefix looks like a missing one.
    */
   async #standIn(): Promise<Route | undefined> {
-    if (!this.#isMeant || this.#options.mayStandIn === false) return undefined;
+    const isMeant =
+      this.#isListed(grpcEndpointOf(this.#url, 1)) || this.#options.isDefault === true;
+    if (!isMeant || this.#options.mayStandIn === false) return undefined;
     const accepts = ({ httpPort }: Partial<Identity>): boolean =>
       this.#options.isDefault === true || httpPort === endpointOf(this.#url).port;
     const route = await this.#viaGrpc(new ClusterPin(this.#grpc, { accepts }));
     const database = /([^/]+)\/*$/.exec(this.#url.pathname)?.[1];
     return route && { ...route, database, isStandIn: true };
-  }
-
-  get #isMeant(): boolean {
-    return this.#hasNextPort || this.#options.isDefault === true;
   }
 
   async #viaGrpc(pin: ClusterPin): Promise<Route | undefined> {

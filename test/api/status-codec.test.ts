@@ -14,7 +14,7 @@ test('a status without cluster, leader or members decodes', () => {
   });
 });
 
-test('divergence round-trips, and defaults to empty for an older node', () => {
+test('divergence round-trips, and defaults to empty', () => {
   const fence = { index: 256, hash: 'aa', quorumHash: 'bb' };
   const sent = { fence, comparedIndex: 512, uncomparedCount: 1, diverged: ['00000000000000a2'] };
   const encoded = StatusResponse.encode({ ...node, divergence: sent }).finish();

@@ -96,15 +96,6 @@ test('a starting node is recognized by its fields, or else by its words', () => 
 });
 
 test.each([
-  ['mutation', 'Invalid mutation kind or arguments: the kind 9 is unknown.'],
-  ['indexSelection', 'the prefix of an index ("on") needs at least one key part'],
-  ['transactionChecks', 'key cannot be empty'],
-  ['ordering', 'The name of a queue must be at most 128 ASCII letters, digits and "._:/-".'],
-] as const)('an older node without the feature %s is recognized', (feature, message) => {
-  expect(pinned.lacksFeature({ message }, feature)).toBe(true);
-});
-
-test.each([
   [new NoLeaderError('any words'), { reason: 'STARTING', starting }],
   [new GroupUnavailableError('any words'), { reason: 'PARTLY_DONE' }],
   [new IndexNotReadyError('not index "a"'), { index: 'b' }],

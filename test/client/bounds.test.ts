@@ -1,9 +1,8 @@
-/** The bounds of `increment` through the public API, and the rate limiter on clusters with and without them. */
+/** The bounds of `increment` through the public API, and the rate limiter's use of them. */
 import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { RateLimiter } from '../../client/adapters/rate-limit.ts';
 import { notApplied } from '../../client/core/errors.ts';
-import { sendsBounds } from '../../client/internal/markers.ts';
 import { AtomicOperation, KvU64, openKv, OutcomeUnknownError } from '../../client/index.ts';
 
 const key = ['count'];
@@ -82,42 +81,24 @@ test('a commit or a transaction fails whole, and names the mutation', async () =
   expect(await kv.queue().peek()).toEqual([]);
 });
 
-const refusal = notApplied('UPGRADE_REQUIRED', 'too old');
-
-test.each([
-  ['has bounds', undefined],
-  ['refuses bounds', refusal],
-])('a sliding limit holds in a cluster that %s', async (_, error) => {
+test('a sliding limit holds under concurrent requests', async () => {
   await using own = await openKv(':memory:');
   const limiter = new RateLimiter({ kv: own, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
   await limiter.limit('ada');
-  const increment = vi.spyOn(AtomicOperation.prototype, 'increment');
-  const commit = vi.spyOn(AtomicOperation.prototype, 'commit');
-  if (error) commit.mockRejectedValueOnce(error);
   expect(await limiter.limit('ada')).toMatchObject({ allowed: true, remaining: 2 });
-  increment.mockClear();
-  commit.mockClear();
   const results = await Promise.all(Array.from({ length: 8 }, () => limiter.limit('ada')));
   expect(results.filter(({ allowed }) => allowed)).toHaveLength(2);
-  expect({
-    usesBounds: increment.mock.calls.some((call) => call[2]?.max !== undefined),
-    overflows: commit.mock.settledResults.some(({ type }) => type === 'rejected'),
-  }).toEqual({ usesBounds: !error, overflows: !!error });
 });
 
 test('the limiter does not count again after an unknown outcome', async () => {
   const limiter = new RateLimiter({ kv, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
   await limiter.limit('ada');
-  const lost = new OutcomeUnknownError('lost', { cause: refusal });
+  const lost = new OutcomeUnknownError('lost', { cause: notApplied('UNREACHABLE', 'gone') });
   vi.spyOn(AtomicOperation.prototype, 'commit').mockRejectedValueOnce(lost);
   await expect(limiter.limit('ada')).rejects.toBe(lost);
 });
 
-test('the limiter gives no bounds to an older client, which would drop them', async () => {
-  await using older = Object.defineProperty(await openKv(':memory:'), sendsBounds, {});
-  const limiter = new RateLimiter({ kv: older, algorithm: 'sliding', limit: 4, windowMs: 600_000 });
-  const increment = vi.spyOn(AtomicOperation.prototype, 'increment');
-  const results = await Promise.all(Array.from({ length: 8 }, () => limiter.limit('ada')));
-  expect(results.filter(({ allowed }) => allowed)).toHaveLength(4);
-  expect(increment.mock.calls.filter((call) => call[2]?.min !== undefined)).toEqual([]);
+test('the limiter refuses a client before 0.6.0, which may drop the bounds', () => {
+  const older = { get: vi.fn<() => void>(), setBlob: vi.fn<() => void>() };
+  expect(() => new RateLimiter({ kv: older, limit: 4, windowMs: 1000 })).toThrow('0.6.0 or later');
 });

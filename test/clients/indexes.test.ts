@@ -15,7 +15,6 @@ import {
   slowElections,
   startKvCluster,
 } from '../support/cluster/kv-cluster.ts';
-import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { stripTypes } from '../support/strip-types.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { denoPath, root } from './client-process.ts';
@@ -343,19 +342,6 @@ test("the guide's loop updates each entry once, although that moves it in the in
   const raised = [];
   for await (const { value } of kv.list({ prefix: ['products'] })) raised.push(value);
   expect(raised).toEqual(prices.map((price) => ({ price: price * 1.1 })));
-});
-
-test('the client of release 0.2.0 reads an index, and its batch of sets fails whole', async () => {
-  await using kv = await openKv({ endpoints });
-  await kv.createIndex('plates', { on: ['cars'], fields: ['.'], unique: true });
-  await using old = await (await loadReleasedBuild('0.2.0')).client.openKv({ endpoints });
-  await Promise.all([old.set(['cars', 1], 'A'), old.set(['cars', 2], 'B')]);
-  expect((await old.get(['plates', 'A'])).value).toBe('A');
-  const { index: _, ...reason } = violationOf('plates');
-  expect(
-    await Promise.allSettled([old.set(['cars', 3], 'C'), old.set(['cars', 4], 'A')]),
-  ).toMatchObject([{ reason }, { reason }]);
-  expect(await old.count({ prefix: ['cars'] })).toBe(2);
 });
 
 test('a set that a node postpones never undoes a later write', async () => {

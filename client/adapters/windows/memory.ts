@@ -1,6 +1,7 @@
 /** What a limiter remembers, so that it can refuse a request after a read, without a commit. */
 import { RecentCache } from '../../../base/recent-cache.ts';
-import { localTime } from '../../internal/markers.ts';
+import { readsTime } from '../../internal/markers.ts';
+import type { Kv } from '../../kv.ts';
 
 /** How long a reading of the cluster's clock is used. */
 const offsetMsMax = 10_000;
@@ -17,15 +18,15 @@ export class LimitMemory {
   #reading: { readonly local: number; readonly cluster: number } | undefined;
 
   /** Returns a function that takes the cluster's time from a commit that begins now. */
-  beginReading(kv: object): (cluster: number) => void {
-    const local = localTime(kv);
+  beginReading(kv: Kv): (cluster: number) => void {
+    const local = kv[readsTime]();
     return (cluster) => void (this.#reading = { local, cluster });
   }
 
   /** Returns a time that the cluster's clock has not passed, if a recent commit has shown that clock. */
-  estimateTime(kv: object): number | undefined {
+  estimateTime(kv: Kv): number | undefined {
     if (this.#reading === undefined) return undefined;
-    const elapsedMs = localTime(kv) - this.#reading.local;
+    const elapsedMs = kv[readsTime]() - this.#reading.local;
     return elapsedMs >= 0 && elapsedMs <= offsetMsMax
       ? this.#reading.cluster + Math.ceil(elapsedMs)
       : undefined;

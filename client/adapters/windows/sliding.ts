@@ -7,11 +7,9 @@
  * So the requests up to the lowest mark have left the window, and the total may grow to that mark plus the limit. An
  * outdated read only lowers this bound, so concurrent callers need not exclude each other.
  */
-import type { AtomicOperation } from '../../atomic-operation.ts';
 import type { KvEntry, KvKey } from '../../types.ts';
-import type { BoundedChange } from './older-clusters.ts';
 import { commitWithin, commitWithTime, unused } from './window.ts';
-import type { Subject, Window } from './window.ts';
+import type { BoundedChange, Subject, Window } from './window.ts';
 
 type State = {
   /** The total when the window began. */
@@ -101,12 +99,11 @@ async function begin(subject: Subject): Promise<number | undefined> {
 async function add(subject: Subject, state: State): Promise<number | undefined> {
   const { kv, key, windowMs: expireIn } = subject;
   const mark = state.base + BigInt(state.used);
-  const renew = (): AtomicOperation =>
-    kv
-      .atomic()
-      .setExpiry(totalKey(subject), { expireIn })
-      .set([...key, mark], mark, { expireIn });
-  const total = await commitWithin(subject, changeOf(subject, state, 1n), renew);
+  const renewal = kv
+    .atomic()
+    .setExpiry(totalKey(subject), { expireIn })
+    .set([...key, mark], mark, { expireIn });
+  const total = await commitWithin(subject, changeOf(subject, state, 1n), renewal);
   return total === undefined ? undefined : Math.max(1, Number(total - state.base));
 }
 

@@ -4,7 +4,6 @@ import type { AtomicOperation } from '../../atomic-operation.ts';
 import type { Kv } from '../../kv.ts';
 import type { KvCallOptions, KvCounter, KvKey } from '../../types.ts';
 import type { LimitMemory } from './memory.ts';
-import { commitByOverflow, withBounds, type BoundedChange } from './older-clusters.ts';
 
 /** One identifier under one limit. Its entries are at or under `key`. */
 export type Subject = {
@@ -15,6 +14,8 @@ export type Subject = {
   readonly call: KvCallOptions;
   readonly memory: LimitMemory;
 };
+
+export type BoundedChange = Readonly<{ key: KvKey; delta: bigint; min: bigint; max?: bigint }>;
 
 export type Usage = { readonly used: number; readonly resetIn: number };
 
@@ -49,13 +50,10 @@ export async function commitWithTime(
  */
 export async function commitWithin(
   { kv, call }: Subject,
-  change: BoundedChange,
-  operation = (): AtomicOperation => kv.atomic(),
+  { key, delta, min, max }: BoundedChange,
+  operation: AtomicOperation = kv.atomic(),
 ): Promise<bigint | undefined> {
-  const { key, delta, min, max } = change;
-  const result =
-    (await withBounds(kv, () => operation().increment(key, delta, { min, max }).commit(call))) ??
-    (await commitByOverflow(operation(), change, call));
+  const result = await operation.increment(key, delta, { min, max }).commit(call);
   if (!result.ok) return undefined;
   const sum = result.counters?.at(-1)?.value;
   invariant(typeof sum === 'bigint', 'an increment returns its counter');

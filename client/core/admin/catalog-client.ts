@@ -11,13 +11,9 @@ import type {
   TokenScope,
   Usage,
 } from '../../../api/model/index.ts';
-import { KvorumCallError } from '../errors.ts';
-import { explainUnknownMethod, isUnknownMethod } from '../older-nodes.ts';
 import type { TokenRequest } from '../../../api/index.ts';
 import {
   adminMethods,
-  matchesDatabase,
-  matchesToken,
   numberByTokenKind,
   requireCount,
   tokenKindByNumber,
@@ -33,7 +29,7 @@ export type DatabaseEntry = {
   readonly group?: string;
   /** The region that its data stays in, if it has one. */
   readonly region?: string;
-  /** These two are present if they were asked for and the database's group responded, from cluster version 3. */
+  /** These two are present if they were asked for and the database's group responded. */
   readonly usage?: Usage;
   readonly quota?: Quota;
   /** Present if it was asked for. */
@@ -73,11 +69,7 @@ export class CatalogClient {
   async createDatabase({ name, id, group, region }: NewDatabase): Promise<void> {
     const method =
       group || region ? adminMethods.CreatePlacedDatabase : adminMethods.CreateDatabase;
-    await call(this.#admin, method, { name, databaseId: id, group, region }).catch(
-      (error: unknown) => {
-        throw explainUnknownMethod(error, 'place a database in a region or group');
-      },
-    );
+    await call(this.#admin, method, { name, databaseId: id, group, region });
   }
 
   /** Resolves once the name is free and the database rejects writes. */
@@ -85,15 +77,9 @@ export class CatalogClient {
     await call(this.#admin, adminMethods.DropDatabase, { databaseId: id }, 'DATABASE_NOT_FOUND');
   }
 
-  /** Chooses the group for a restore. Returns undefined if the node or the cluster is too old to choose. */
-  async planRestore(
-    needs: wire.IPlanRestoreRequest,
-  ): Promise<wire.PlanRestoreResponse | undefined> {
-    return await call(this.#admin, adminMethods.PlanRestore, needs).catch((error: unknown) => {
-      if (error instanceof KvorumCallError && error.code === 'UPGRADE_REQUIRED') return undefined;
-      if (isUnknownMethod(error)) return undefined;
-      throw error;
-    });
+  /** Chooses the group for a restore. */
+  async planRestore(needs: wire.IPlanRestoreRequest): Promise<wire.PlanRestoreResponse> {
+    return await call(this.#admin, adminMethods.PlanRestore, needs);
   }
 
   /** Sends one step of a restore into a new database, by default in the first group. */
@@ -103,9 +89,7 @@ export class CatalogClient {
   ): Promise<void> {
     const request = { databaseId: id, step, ...encodeLoadAction(action), ...place };
     const method = place ? adminMethods.LoadPlacedDatabase : adminMethods.LoadDatabase;
-    await call(this.#admin, method, request).catch((error: unknown) => {
-      throw explainUnknownMethod(error, 'restore a database');
-    });
+    await call(this.#admin, method, request);
   }
 
   async abortLoad(id: string, { group }: LoadPlace): Promise<void> {
@@ -115,35 +99,22 @@ export class CatalogClient {
   /** Gives a database the data of a copy. `keptId` is a random UUID. */
   async replaceDatabase({ id, ...rest }: Replacement): Promise<void> {
     const request = { databaseId: id, ...rest };
-    await call(this.#admin, adminMethods.ReplaceDatabase, request).catch((error: unknown) => {
-      throw explainUnknownMethod(error, 'replace a database');
-    });
+    await call(this.#admin, adminMethods.ReplaceDatabase, request);
   }
 
   /** Keeps the limits that `quota` omits. */
   async setQuota(id: string, quota: Partial<Quota>): Promise<void> {
     const request = { databaseId: id, quota };
-    await call(this.#admin, adminMethods.SetQuota, request).catch((error: unknown) => {
-      throw explainUnknownMethod(error, 'limit a database');
-    });
+    await call(this.#admin, adminMethods.SetQuota, request);
   }
 
   /** Lists the databases, including the default one, by name. Their usage can take a few seconds. */
   async databases(listing: Listing & Details = {}): Promise<readonly DatabaseEntry[]> {
-    const found = await listPages(listing, async (after) => {
+    return await listPages(listing, async (after) => {
       const page = await call(this.#admin, adminMethods.ListDatabases, { ...listing, after });
-      const items = page.databases
-        .map(toDatabase)
-        .filter((each) => matchesDatabase(each, listing.search ?? ''));
+      const items = page.databases.map(toDatabase);
       return { items, next: page.more ? page.databases.at(-1)?.name : undefined };
     });
-    if (listing.withTokenCounts !== true || found.every((each) => 'tokenCount' in each))
-      return found;
-    // An older node does not count.
-    const counts = new Map<string | undefined, number>();
-    for (const { database } of await this.tokens())
-      counts.set(database, (counts.get(database) ?? 0) + 1);
-    return found.map((each) => Object.assign(each, { tokenCount: counts.get(each.name) ?? 0 }));
   }
 
   /** Lists only the first database whose name is at least `name`. */
@@ -159,10 +130,7 @@ export class CatalogClient {
     const kind = numberByTokenKind[tokenKind];
     const request = { tokenId: id, sha256: bytesOfHex(hash), kind, database, label, ...scope };
     const method = scope === undefined ? adminMethods.CreateToken : adminMethods.CreateScopedToken;
-    const created = await call(this.#admin, method, request).catch((error: unknown) => {
-      throw explainUnknownMethod(error, 'create a token with prefixes or an expiry');
-    });
-    return created.tokenId;
+    return (await call(this.#admin, method, request)).tokenId;
   }
 
   async revokeToken(id: string): Promise<void> {
@@ -173,15 +141,10 @@ export class CatalogClient {
   async tokens(
     listing: Listing & { readonly database?: string | undefined } = {},
   ): Promise<readonly TokenEntry[]> {
-    const { database: only, search = '' } = listing;
     return await listPages(listing, async (after) => {
       const page = await call(this.#admin, adminMethods.ListTokens, { ...listing, after });
-      const items = page.tokens
-        .filter(({ database }) => database === (only ?? database))
-        .map(toToken)
-        .filter((each) => matchesToken(each, search));
       return {
-        items,
+        items: page.tokens.map(toToken),
         next: page.more ? (page.searchedTo ?? page.tokens.at(-1)?.tokenId) : undefined,
       };
     });

@@ -4,7 +4,6 @@ import { adminMethods } from '../../../api/index.ts';
 import type { BackupPoint, BackupSetting } from '../../../api/model/index.ts';
 import { asLogIndex } from '../../../base/brand.ts';
 import type { AdminClient } from './admin-client.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
 import { call } from './call.ts';
 
 export class ContinuousBackupClient {
@@ -27,8 +26,7 @@ export class ContinuousBackupClient {
 
   /** Returns the newest acknowledged change that the target cannot restore yet, in the group of the node at `endpoint`. */
   async findUnshipped(endpoint: string): Promise<BackupPoint | undefined> {
-    const what = 'tell which commits are shipped';
-    const { last } = await this.#call(adminMethods.FindUnshipped, {}, endpoint, what);
+    const { last } = await this.#call(adminMethods.FindUnshipped, {}, endpoint);
     return last && { ...last, index: asLogIndex(last.index) };
   }
 
@@ -36,17 +34,10 @@ export class ContinuousBackupClient {
     await this.#call(adminMethods.StopBackup, options);
   }
 
-  async #call<In, Out>(
-    method: Method<In, Out>,
-    request: In,
-    endpoint?: string,
-    what = 'take backups',
-  ): Promise<Out> {
+  async #call<In, Out>(method: Method<In, Out>, request: In, endpoint?: string): Promise<Out> {
     const admin = this.#open(endpoint);
     try {
       return await call(admin, method, request);
-    } catch (error) {
-      throw explainUnknownMethod(error, what);
     } finally {
       admin.close();
     }

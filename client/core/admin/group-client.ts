@@ -1,10 +1,9 @@
 /** Admin calls for Raft groups and moves, which any node serves. All are idempotent, and reject with `KvorumCallError`. */
 import { Backoff } from '../../../base/backoff.ts';
-import { adminMethods, type GroupsOverview, type Method } from '../../../api/index.ts';
+import { adminMethods, type GroupsOverview } from '../../../api/index.ts';
 import { pause, type Clock } from '../../../base/clock.ts';
 import type * as wire from '../../../protos/gen/admin.ts';
 import { KvorumCallError, notApplied } from '../errors.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
 import { call, type Sender } from './call.ts';
 import { CatalogClient, type DatabaseEntry } from './catalog-client.ts';
 
@@ -34,28 +33,28 @@ export class GroupClient {
     this.#clock = clock;
   }
 
-  /** Takes 2 s if a group has no leader. Rejects with `UPGRADE_REQUIRED` on a node of an older release. */
+  /** Takes 2 s if a group has no leader. */
   async list(database = ''): Promise<GroupsOverview> {
-    const overview = await this.#call(adminMethods.ListGroups, { database });
+    const overview = await call(this.#admin, adminMethods.ListGroups, { database });
     return { ...overview, ownerless: [...overview.ownerless, ...overview.awaitingRestore] };
   }
 
   async add(group: wire.AddGroupRequest): Promise<void> {
-    await this.#call(adminMethods.AddGroup, group);
+    await call(this.#admin, adminMethods.AddGroup, group);
   }
 
   /** Only begins to drain the group: see `awaitRemoval`. */
   async remove(name: string, { force = false, cancel = false } = {}): Promise<void> {
-    await this.#call(adminMethods.RemoveGroup, { name, force, cancel });
+    await call(this.#admin, adminMethods.RemoveGroup, { name, force, cancel });
   }
 
   /** `groups` are those whose addresses have changed. */
   async reconnect(groups: readonly wire.AddGroupRequest[] = []): Promise<void> {
-    await this.#call(adminMethods.ReconnectGroups, { groups });
+    await call(this.#admin, adminMethods.ReconnectGroups, { groups });
   }
 
   async setBalancer(on: boolean): Promise<void> {
-    await this.#call(adminMethods.SetBalancer, { on });
+    await call(this.#admin, adminMethods.SetBalancer, { on });
   }
 
   /** Only begins the move: see `awaitMove`. */
@@ -64,7 +63,7 @@ export class GroupClient {
     group: string,
     { force = false, takesCopy = false, startsEmpty = false } = {},
   ): Promise<void> {
-    await this.#call(adminMethods.MoveDatabase, {
+    await call(this.#admin, adminMethods.MoveDatabase, {
       databaseId,
       group,
       force,
@@ -133,12 +132,6 @@ export class GroupClient {
       }
       await pause(clock, backoff.next());
     }
-  }
-
-  async #call<In, Out>(method: Method<In, Out>, request: NoInfer<In>): Promise<Out> {
-    return await call(this.#admin, method, request).catch((error: unknown) => {
-      throw explainUnknownMethod(error, 'have several groups');
-    });
   }
 }
 

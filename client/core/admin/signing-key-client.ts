@@ -4,13 +4,12 @@ import { toIssuerRequest, type NewIssuer } from '../../../api/model/index.ts';
 import { hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
 import type { KvorumClient } from '../../transport/client.ts';
-import { explainingUnknownMethods, explainUnknownRules } from '../older-nodes.ts';
 
 export class SigningKeyClient {
   readonly #client: Pick<KvorumClient, 'call'>;
 
   constructor(client: Pick<KvorumClient, 'call'>) {
-    this.#client = explainingUnknownMethods(client);
+    this.#client = client;
   }
 
   async add(
@@ -35,9 +34,7 @@ export class SigningKeyClient {
   /** If the stored issuer has rules, this needs `require` or `refuse`. Empty lists remove the rules. */
   async setIssuer(issuer: NewIssuer): Promise<wire.SetIssuerResponse> {
     const request = { requestId: newRequestId(), ...toIssuerRequest(issuer) };
-    return await this.#client.call(signingKeyMethods.SetIssuer, request).catch((error: unknown) => {
-      throw request.rules === undefined ? error : explainUnknownRules(error);
-    });
+    return await this.#client.call(signingKeyMethods.SetIssuer, request);
   }
 
   async listIssuers(): Promise<readonly wire.Issuer[]> {

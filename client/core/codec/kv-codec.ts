@@ -82,7 +82,7 @@ export type GetResult = { readonly entries: readonly ClientEntry[]; readonly rea
 
 export type ListPage = {
   readonly entries: readonly ClientEntry[];
-  /** With `countOnly`, this replaces the entries, unless the node is older. */
+  /** With `countOnly`, this replaces the entries. */
   readonly count?: number | undefined;
   /** Why the list is probably not what the caller meant. */
   readonly warning?: string | undefined;
@@ -156,11 +156,8 @@ export type EnqueueRequest = {
   readonly orderingKey?: string | undefined;
 };
 
-/** The result of a write. A rejected write throws instead. */
-export type AtomicOutcome = Exclude<AtomicResult, { readonly kind: 'rejected' }> & {
-  /** The node committed each mutation separately; the versionstamp is that of the last. */
-  readonly areSeparate?: true;
-};
+/** The result of a write. A rejected write throws instead. Of separate commits, the versionstamp is that of the last. */
+export type AtomicOutcome = Exclude<AtomicResult, { readonly kind: 'rejected' }>;
 
 export function encodeGetRequest(
   keys: readonly Uint8Array[],
@@ -277,7 +274,6 @@ export function decodeAtomicResponse(bytes: Uint8Array): AtomicOutcome {
       ...(values.length > 0 && { values }),
       ...(counters.length > 0 && { counters }),
       ...(committed.duplicates.length > 0 && { duplicates: committed.duplicates }),
-      ...(committed.separate && { areSeparate: true }),
       ...(committed.separate &&
         committed.refusals.length > 0 && { refusals: committed.refusals.map(decodeRefusal) }),
     };

@@ -169,7 +169,7 @@ export class FollowingCommits {
     for (const position of unanswered.keys()) fail(position, failure);
   }
 
-  /** An older node or a proxy may refuse to carry commits in a shared request. */
+  /** A proxy may refuse to carry commits in a shared request. */
   #onUnserved(commit: Commit, { outcome, message }: KvorumCallError): void {
     if (outcome === 'not-applied') return this.#sendUnshared(commit);
     // The proxy may have passed the request on. The retry keeps the idempotency key, or the commit could be applied twice.

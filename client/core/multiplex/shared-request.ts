@@ -10,7 +10,7 @@ import type { SharedStream, StreamCall, StreamEnd } from './shared-stream.ts';
 
 /** After this much silence, a request has started even though some stream has had no message. */
 const startSilenceMs = 500;
-/** Behind a load balancer, the next attempt may reach a newer node. */
+/** Behind a load balancer, the next attempt may take a route that allows the request. */
 const refusalsMax = 5;
 /** How long streams then go alone, before they ask again. */
 const unsharedMs = 30_000;
@@ -160,7 +160,7 @@ export class SharedRequest {
   }
 }
 
-/** True for a node of an older release, and for a proxy that passes only certain paths or small bodies. */
+/** True for a proxy that passes only certain paths or small bodies. */
 export function isUnserved(error: unknown): error is KvorumCallError {
   if (!(error instanceof KvorumCallError)) return false;
   const { grpcCode, httpStatus = 0 } = error;

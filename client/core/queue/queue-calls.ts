@@ -7,7 +7,6 @@ import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
 import { KvorumCallError } from '../errors.ts';
-import { explainingOrdering, explainingUnknownMethods } from '../older-nodes.ts';
 import { collect, paginate } from '../pages.ts';
 import { toMessage, type QueueMessage } from './listen-call.ts';
 
@@ -35,7 +34,7 @@ export class QueueCalls {
   readonly #client: Pick<CoreClient, 'call'>;
 
   constructor(client: Pick<CoreClient, 'call'>) {
-    this.#client = explainingUnknownMethods(client);
+    this.#client = client;
   }
 
   receive(request: wire.IReceiveRequest): Promise<wire.PollResponse> {
@@ -57,10 +56,7 @@ export class QueueCalls {
 
   async send(message: SentMessage): Promise<{ versionstamp: Uint8Array; isDuplicate: boolean }> {
     const enqueues = [{ ...message, topic: wireTopicOf(message.topic, message.orderingKey) }];
-    const { committed } = await explainingOrdering(
-      [message],
-      this.#client.call(kvMethods.Atomic, { enqueues }),
-    );
+    const { committed } = await this.#client.call(kvMethods.Atomic, { enqueues });
     const { versionstamp = new Uint8Array(), duplicates = [] } = committed ?? {};
     return { versionstamp, isDuplicate: duplicates.length > 0 };
   }
@@ -127,7 +123,7 @@ export class QueueCalls {
       topic,
       storedOnly: true,
     });
-    // A node of an older release lists all queues.
+    // The web client cannot refuse a node that is too old, which lists all queues.
     const all = more ? await this.stats() : queues;
     return all.find((queue) => queue.topic === topic)?.messages ?? 0;
   }
@@ -168,9 +164,7 @@ export class QueueCalls {
     // A listed schedule has an empty key in place of none.
     const orderingKey = schedule.orderingKey === '' ? undefined : schedule.orderingKey;
     const request = { schedule: { ...schedule, topic: wireTopicOf(topic, orderingKey) } };
-    const call = this.#client.call(queueMethods.SetSchedule, request);
-    const what = 'give a schedule an ordering key';
-    return (await explainingOrdering([{ topic, orderingKey }], call, what)).nextTickMs;
+    return (await this.#client.call(queueMethods.SetSchedule, request)).nextTickMs;
   }
 
   /** Returns false if there is no such schedule. */

@@ -2,7 +2,6 @@ import { backupMethods } from '../../../api/methods.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { SaveRequest, SaveResponse, type ISaveRequest } from '../../../protos/gen/backup.ts';
 import { requireConnection } from '../attempt.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
 import type { ClientChannel } from '../transport.ts';
 
 export type BackupRequest = ISaveRequest & {
@@ -33,8 +32,6 @@ export async function* streamBackup(
       onMessage?.(response);
       if (response.data.length > 0) yield response.data;
     }
-  } catch (error) {
-    throw explainUnknownMethod(error, 'save a backup');
   } finally {
     channel.close();
   }

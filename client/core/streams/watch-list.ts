@@ -4,7 +4,6 @@ import { kvMethods } from '../../../api/methods.ts';
 import { noBytes } from '../../../protos/codec.ts';
 import { Entry, type IWatchListRequest, type Splice } from '../../../protos/gen/kv.ts';
 import { decodeEntry, type ClientEntry } from '../codec/kv-codec.ts';
-import { explainUnknownMethod } from '../older-nodes.ts';
 import { failureAt, requireFresh, resumableStream } from './resumable-stream.ts';
 import type { ResumableCall, ResumableDeps, ServingNode } from './resumable-stream.ts';
 import type { SeenCommits } from './seen-commits.ts';
@@ -45,7 +44,7 @@ export async function* watchPages(
         state.wake?.();
       state.ending = {};
     } catch (error) {
-      state.ending = { error: explainUnknownMethod(error, 'serve a live list') };
+      state.ending = { error };
     }
     state.wake?.();
   };

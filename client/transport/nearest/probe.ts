@@ -37,7 +37,7 @@ export type ProbeResult =
       readonly sentAt: number;
       readonly roundTripMs: number;
     }
-  /** A node of release 0.1.0, or a proxy that does not pass the call. */
+  /** A proxy does not pass the call. */
   | { readonly kind: 'unsupported' }
   | { readonly kind: 'failed' };
 

@@ -51,10 +51,7 @@ test('a read never ends short', async () => {
   expect(aborted).toBeInstanceOf(KvorumCallError);
 });
 
-test('a lost chunk is no unknown write, and a node without the call needs an upgrade', async () => {
+test('a lost chunk is no unknown write', async () => {
   const lost = setUp([], failure('GRPC', { outcome: 'unknown' })).client;
   await expect(lost.begin()).rejects.toMatchObject({ outcome: 'not-applied' });
-  const fields = { code: 'GRPC', retryable: false, outcome: 'not-applied', endpoint: 'a' } as const;
-  const older = setUp([], new KvorumCallError('', { ...fields, grpcCode: 12 })).client;
-  await expect(older.begin()).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' });
 });

@@ -1,5 +1,6 @@
 /** The client over real sockets, against servers with a fake gateway. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { kvMethods } from '../../../api/methods.ts';
 import { AtomicResponse, ListResponse, WatchResponse } from '../../../protos/gen/kv.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
@@ -193,7 +194,8 @@ describe('failures', () => {
     const proxy = await serveHttp2((stream, _, headers) => {
       // The proxy loses its upstream after the client has connected.
       if (headers[':path']?.endsWith('/Identify') === true) {
-        respond(stream, [Buffer.from(`\n ${sampleStatus.clusterId}`)]);
+        const identity = { clusterId: sampleStatus.clusterId, clusterVersion: 6 };
+        respond(stream, [kvMethods.Identify.response.encode(identity).finish()]);
         return;
       }
       calls += 1;

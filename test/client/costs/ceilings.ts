@@ -1,11 +1,8 @@
-/** What each idiom may cost. releases.slow.test.ts checks these numbers against the releases. */
+/** What each idiom may cost. */
 import type { ClientName, Costs } from '../../support/costs/count.ts';
 import type { IdiomName } from './idioms.ts';
 
-type Ceiling = Record<ClientName, readonly [roundTrips: number, entries: number]> & {
-  /** Why the order of calls needs more than 0.4.0, which kept no order. */
-  readonly orderNeeds?: string;
-};
+type Ceiling = Record<ClientName, readonly [roundTrips: number, entries: number]>;
 
 /** How much the client's work may grow with ten times the calls. */
 const growthMax = 13;
@@ -13,32 +10,20 @@ const growthMax = 13;
 export const ceilings: Record<IdiomName, Ceiling> = {
   'a chat, all at once': { main: [3, 202], web: [1, 200] },
   'a chat at a steady rate': { main: [21, 102], web: [21, 100] },
-  'a chat with a reader that polls last_message': {
-    main: [22, 103],
-    web: [22, 100],
-    orderNeeds: 'commits that have waited for a get leave together, and need another session',
-  },
-  'a chat with readers of last_message at a steady rate': {
-    main: [22, 102],
-    web: [22, 100],
-    orderNeeds: 'the last commits wait for a get, and the last get waits for those commits',
-  },
+  // Commits that have waited for a get leave together, and need another session.
+  'a chat with a reader that polls last_message': { main: [22, 103], web: [22, 100] },
+  // The last commits wait for a get, and the last get waits for those commits.
+  'a chat with readers of last_message at a steady rate': { main: [22, 102], web: [22, 100] },
   'a counter, all at once': { main: [3, 202], web: [1, 200] },
   'a counter at a steady rate': { main: [21, 102], web: [21, 100] },
   'an index kept by hand': { main: [2, 101], web: [1, 100] },
   'compare-and-set': { main: [40, 20], web: [40, 20] },
   'a burst of sets': { main: [1, 1], web: [1, 200] },
   'a burst of gets': { main: [1, 0], web: [1, 0] },
-  'a burst of sets of one key': {
-    main: [1, 1],
-    web: [2, 2],
-    orderNeeds: 'the later sets wait for the first, so that they share one log entry',
-  },
-  'sets and gets of one key in turn, without await': {
-    main: [100, 50],
-    web: [100, 50],
-    orderNeeds: 'each get must see the set before the get, and not the set after the get',
-  },
+  // The later sets wait for the first, so that they share one log entry.
+  'a burst of sets of one key': { main: [1, 1], web: [2, 2] },
+  // Each get must see the set before the get, and not the set after the get.
+  'sets and gets of one key in turn, without await': { main: [100, 50], web: [100, 50] },
   'appends, all at once': { main: [3, 202], web: [1, 200] },
   'appends at a steady rate': { main: [21, 102], web: [21, 100] },
   'range deletions, all at once': { main: [3, 302], web: [1, 300] },

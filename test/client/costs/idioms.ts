@@ -1,4 +1,4 @@
-/** Idioms of real programs. They use only the public API of 0.4.0, so that they also run on the releases. */
+/** Idioms of real programs. */
 import type { Kv, KvTransaction } from '../../../client/index.ts';
 
 /** Waits for this many round trips, or a share of one. */
@@ -170,7 +170,6 @@ export const idioms = {
   'transactions with readOnly': {
     size: 20,
     prepare: fill,
-    // 0.4.0 warns of the option, and ignores it.
     run: (kv, size) => oneByOne(size, () => kv.transaction(readTwo, { readOnly: true })),
   },
   'read-write transactions': {

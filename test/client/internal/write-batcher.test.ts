@@ -51,15 +51,6 @@ test.each([
   expect(await drain()).toEqual(rounds);
 });
 
-test('if the node applies a batch as one commit, all its writes share the versionstamp', async () => {
-  const { kv, commits, flush } = openFake();
-  const sets = [kv.set([1], 0), kv.set([2], 0)];
-  await flush();
-  commits[0].respond({ areSeparate: undefined });
-  const result = { ok: true, versionstamp: '00000000000000110000' };
-  expect(await Promise.all(sets)).toEqual([result, result]);
-});
-
 test('a failed request fails every commit in the batch', async () => {
   const { kv, commits, flush } = openFake();
   const sets = [kv.set([1], 0), kv.set([2], 0)].map(caught);
@@ -87,19 +78,6 @@ test('refused commits fail alone, and postponed ones are sent again before later
     { versionstamp: '00000000000000100002' },
     { code: 'UNREACHABLE' },
   ]);
-});
-
-test('an older cluster gets the writes of a key one after another, and is asked again later', async () => {
-  const { kv, clock, commits, flush, drain } = openFake();
-  const sets = [1, 2, 1, 1].map((key) => kv.set([key], 0));
-  await flush();
-  commits[0].fail(notApplied('UPGRADE_REQUIRED', 'older'));
-  expect(await drain()).toEqual([[4, 2], [1], [1]]);
-  expect(new Set((await Promise.all(sets)).map(({ versionstamp }) => versionstamp)).size).toBe(4);
-  await clock.advance(60_000);
-  times(2, () => kv.set([1], 0));
-  await flush();
-  expect(commits.at(-1).mutations).toHaveLength(2);
 });
 
 test('a batch that waits goes as soon as another commit follows it', async () => {

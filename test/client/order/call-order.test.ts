@@ -1,12 +1,12 @@
-/** Which calls wait for which, by the requests that a client has in flight. The cluster is too old to keep the order. */
+/** Which calls wait for which, by the requests that a client has in flight. The route cannot carry chains. */
 import { describe, expect, test } from 'vitest';
 import { encodeKey } from '../../../api/model/index.ts';
 import { deadlineError } from '../../../client/core/call-failures.ts';
 import { notApplied } from '../../../client/core/errors.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { caught, openFake as openNewer, times } from './fake-store.ts';
+import { caught, openFake as openChained, times } from './fake-store.ts';
 
-const openFake = (options) => openNewer({ isOlder: true, ...options });
+const openFake = (options) => openChained({ isUnchained: true, ...options });
 
 const [a, b] = [
   ['k', 'a'],
@@ -55,7 +55,11 @@ test.each([
   ],
   ['sets with options', (kv) => [kv.set(a, 1, {}), kv.set(b, 1), kv.set(b, 2, {})], [[1, 1], [1]]],
   ['range deletions', (kv) => [1, 2, 1].map((n) => kv.deleteRange({ prefix: [n] })), [[1, 1, 1]]],
-  ['appends', (kv) => times(3, (n) => kv.set(['log', kv.commitVersionstamp()], n)), [[1, 1, 1]]],
+  [
+    'appends',
+    (kv) => times(3, (n) => kv.set(['log', kv.commitVersionstamp()], n)),
+    [[1], [1], [1]],
+  ],
   [
     'ordered messages',
     (kv) => ['x', 'y', 'x', undefined].map((key) => send(kv, key)),

@@ -11,10 +11,10 @@ import { Kv } from '../../../client/kv.ts';
 import { nativeRuntime } from '../../../client/native/runtime.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-/** With `isOlder`, the client has learned that the cluster keeps no order. A commit's name is its position in `commits`. */
+/** With `isUnchained`, a proxy has refused commits that name predecessors. A commit's name is its position in `commits`. */
 export function openFake({
   isolatesRequests = false,
-  isOlder = false,
+  isUnchained = false,
   clock = new ManualClock(),
 } = {}) {
   const [commits, gets] = [[], []];
@@ -36,9 +36,7 @@ export function openFake({
         () =>
           new Promise((resolve, fail) => {
             const versionstamp = versionstampAt(asLogIndex(0x11 + commits.length));
-            const { areSeparate } = write;
-            const respond = (more) =>
-              resolve({ kind: 'committed', versionstamp, areSeparate, ...more });
+            const respond = (more) => resolve({ kind: 'committed', versionstamp, ...more });
             const after = write.after?.().map(({ seq }) => seq) ?? [];
             commits.push({ ...write, after, limits, respond, fail });
           }),
@@ -48,7 +46,7 @@ export function openFake({
     { timeoutMs: 1000 },
     { ...nativeRuntime, client, clock, sender, isolatesRequests },
   );
-  if (isOlder) calls.olderNodes.onRefused('predecessors');
+  if (isUnchained) calls.order.onChainUnsupported();
   const flush = () => clock.advance(0);
   /** Answers each request until none is left, and returns the lengths of the commits of each round trip. */
   const drain = async () => {

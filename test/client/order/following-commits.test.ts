@@ -166,10 +166,10 @@ test('a commit that is refused as out of order, and then runs out of time, was n
   expect(await late).toMatchObject({ code: 'DEADLINE_EXCEEDED', outcome: 'not-applied' });
 });
 
-test('after an older cluster has refused a name, commits wait for a minute', async () => {
+test('after a proxy has refused a chain, commits wait for a minute', async () => {
   const { kv, clock, commits, drain } = openFake();
   const results = chain(kv, 3);
-  for (const commit of commits.slice(1)) commit.fail(notApplied('UPGRADE_REQUIRED', 'older'));
+  for (const commit of commits.slice(1)) commit.fail(notApplied('UPGRADE_REQUIRED', 'unshared'));
   await drain();
   expect(await Promise.all(results)).toMatchObject(times(3, () => ({ ok: true })));
   expect(namesOf(commits.splice(0).slice(3))).toEqual([[], []]);

@@ -144,24 +144,6 @@ test.each([deadlineError('', true), notApplied('UNAUTHENTICATED', 'refused')])(
   },
 );
 
-test('checks that an older node refuses are explained', async () => {
-  const { kv, commit, settle } = setUp();
-  const message = 'Too many checks included in atomic write: 102, 100 are allowed.';
-  commit.mockRejectedValue(notApplied('LIMIT_EXCEEDED', message));
-  expect(await settle(kv.transaction(addOne))).toMatchObject({ code: 'UPGRADE_REQUIRED' });
-});
-
-test('a commit that needs an upgrade is reported, although its reads keep changing', async () => {
-  const { kv, get, commit, settle } = setUp();
-  get.mockImplementation((keys) =>
-    Promise.resolve(
-      keys.map((key) => ({ key, versionstamp: Uint8Array.of(get.mock.calls.length) })),
-    ),
-  );
-  commit.mockRejectedValue(notApplied('UPGRADE_REQUIRED', 'too old'));
-  expect(await settle(kv.transaction(addOne))).toMatchObject({ code: 'UPGRADE_REQUIRED' });
-});
-
 test('reads are strong, and only those of several snapshots are validated', async () => {
   const { kv, get, commit, settle } = setUp();
   const eventual = Object.create({ consistency: 'eventual' });

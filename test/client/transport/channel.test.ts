@@ -113,11 +113,11 @@ describe('a call', () => {
     },
   );
 
-  test('of a method that the node lacks is not applied', async () => {
+  test('of a method that the node lacks is not applied, and needs an upgrade', async () => {
     const trailers = { 'grpc-message': `the method ${path} is not implemented here` };
     const channel = await connect(fail(grpcCodes.UNIMPLEMENTED, trailers));
     const failure = await failureOf(channel.unary(path, request, within(5000)));
-    expect(failure).toMatchObject({ outcome: 'not-applied' });
+    expect(failure).toMatchObject({ code: 'UPGRADE_REQUIRED', outcome: 'not-applied' });
   });
 
   test('that ends with OK but no message has failed', async () => {

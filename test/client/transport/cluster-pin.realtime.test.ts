@@ -3,9 +3,10 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { asClusterId } from '../../../base/brand.ts';
 import { ClusterClient } from '../../../client/core/admin/cluster-client.ts';
 import { viewCluster } from '../../../tools/doctor/index.ts';
-import * as wire from '../../../protos/gen/admin.ts';
 import { openGuard } from '../../../service/access/access.ts';
 import { ClusterPin } from '../../../client/transport/cluster-pin.ts';
+import { kvMethods } from '../../../api/methods.ts';
+import { describeUnknownMethod } from '../../../base/pinned-messages.ts';
 import { NotLeaderError } from '../../../api/errors.ts';
 import { LoadClient } from '../../../net/grpc/load-client.ts';
 import { parseEndpoint } from '../../../net/socket/endpoint.ts';
@@ -29,10 +30,7 @@ afterEach(async () => {
 });
 
 /** The node is the leader unless `leader` is given. */
-async function startNode(
-  clusterId: string,
-  { address = '127.0.0.1:0', leader = '', clusterVersion = 1 } = {},
-) {
+async function startNode(clusterId: string, { address = '127.0.0.1:0', leader = '' } = {}) {
   const gateway = new FakeGateway();
   const admin = new FakeAdmin();
   const status = vi.spyOn(gateway, 'status').mockReturnValue({
@@ -40,7 +38,6 @@ async function startNode(
     clusterId: asClusterId(clusterId),
     leaderId: leader === '' ? sampleStatus.nodeId : undefined,
     members: [],
-    clusterVersion,
   });
   const tokens = new Set<string>();
   const isAuthenticated = ({ authorization }: CallHead): boolean => {
@@ -182,19 +179,23 @@ describe('a configured endpoint', () => {
   });
 });
 
-/** Starts a 0.1.0 node. `opensTo` is who may call Status; `identify` is the gRPC status of every other method. */
-async function startOld(clusterId: string, opensTo: 'all' | 'token' | 'none', identify = 12) {
-  const tokens = new Set<string>();
-  const server = await serveHttp2((stream, _, { ':path': path, authorization }) => {
-    if (authorization !== undefined) tokens.add(authorization);
-    const isOpen = opensTo === 'all' || (opensTo === 'token' && authorization === bearer);
-    if (path !== '/kvorum.admin.v1.Admin/Status')
-      respond(stream, [], { 'grpc-status': `${identify}` });
-    else if (!isOpen) respond(stream, [], { 'grpc-status': '16' });
-    else respond(stream, [wire.StatusResponse.encode({ clusterId }).finish()]);
+/** `identify` is the response to Identify, or the trailers of its failure. Any other call gets an empty message. */
+async function startServer(identify: () => object) {
+  const [tokens, paths] = [new Set<string>(), new Set<string>()];
+  const { path, response } = kvMethods.Identify;
+  const server = await serveHttp2((stream, _, headers) => {
+    if (headers.authorization !== undefined) tokens.add(headers.authorization);
+    if (headers[':path'] !== path) {
+      paths.add(String(headers[':path']?.split('/').at(-1)));
+      respond(stream, [new Uint8Array()]);
+      return;
+    }
+    const identity = identify();
+    if ('grpc-status' in identity) respond(stream, [], identity);
+    else respond(stream, [response.encode({ clusterId: ours, ...identity }).finish()]);
   });
   toClose.push(() => server.close());
-  return { endpoint: `127.0.0.1:${server.port}`, tokens };
+  return { endpoint: `127.0.0.1:${server.port}`, tokens, paths };
 }
 
 async function connect(pin: ClusterPin, { endpoint }: { endpoint: string }): Promise<string> {
@@ -207,44 +208,58 @@ async function connect(pin: ClusterPin, { endpoint }: { endpoint: string }): Pro
   }
 }
 
-describe('a node of version 0.1.0', () => {
-  test.each([
-    ['given', ours, 'all', 'used', false],
-    ['given', ours, 'token', 'used', true],
-    ['given', ours, 'none', 'used', true],
-    ['given', theirs, 'all', 'WRONG_CLUSTER', false],
-    ['given', theirs, 'token', 'WRONG_CLUSTER', true],
-    ['advertised', ours, 'all', 'used', false],
-    ['advertised', ours, 'token', 'WRONG_CLUSTER', false],
-    ['advertised', theirs, 'all', 'WRONG_CLUSTER', false],
-    ['advertised', theirs, 'none', 'WRONG_CLUSTER', false],
-  ] as const)('%s, of %s, status open to %s: %s', async (how, id, opensTo, result, getsToken) => {
-    const [first, old] = [await startNode(ours), await startOld(id, opensTo)];
-    const pin = new ClusterPin([first.endpoint, ...(how === 'given' ? [old.endpoint] : [])]);
-    expect(await connect(pin, first)).toBe('used');
-    expect(await connect(pin, old)).toBe(result);
-    expect(old.tokens.has(bearer)).toBe(getsToken);
-  });
+describe('a server that does not report its cluster', () => {
+  const refusing = () => ({ 'grpc-status': '16' });
 
-  test('that reports no cluster id cannot vouch for an advertised node', async () => {
-    const [old, advertised] = [await startOld(ours, 'none'), await startNode(theirs)];
-    const pin = new ClusterPin([old.endpoint]);
-    expect(await connect(pin, old)).toBe('used');
+  test('is used if it is configured, but cannot vouch for an advertised node', async () => {
+    const [proxy, advertised] = [await startServer(refusing), await startNode(theirs)];
+    const pin = new ClusterPin([proxy.endpoint]);
+    expect(await connect(pin, proxy)).toBe('used');
     expect(await connect(pin, advertised)).toBe('WRONG_CLUSTER');
   });
 
-  test('gets no token once the cluster version is 2, even if it is configured', async () => {
-    const first = await startNode(ours, { clusterVersion: 2 });
-    const old = await startOld(theirs, 'token');
-    const pin = new ClusterPin([first.endpoint, old.endpoint]);
+  test('gets no token once a node has reported the cluster', async () => {
+    const [first, other] = [await startNode(ours), await startServer(refusing)];
+    const pin = new ClusterPin([first.endpoint, other.endpoint]);
     expect(await connect(pin, first)).toBe('used');
-    expect(await connect(pin, old)).toBe('WRONG_CLUSTER');
-    expect([...old.tokens]).toEqual([]);
+    expect(await connect(pin, other)).toBe('WRONG_CLUSTER');
+    expect([...other.tokens]).toEqual([]);
   });
 
   test('is not confused with a busy node', async () => {
-    const busy = await startOld(theirs, 'none', 8);
+    const busy = await startServer(() => ({ 'grpc-status': '8' }));
     expect(await connect(new ClusterPin([busy.endpoint]), busy)).toBe('UNREACHABLE');
     expect([...busy.tokens]).toEqual([]);
+  });
+});
+
+describe('a node before 0.6.0', () => {
+  const unknown = describeUnknownMethod(kvMethods.Identify.path);
+
+  test.each([{ clusterVersion: 5 }, { 'grpc-status': '12', 'grpc-message': unknown }])(
+    'that responds with %j gets only the calls of kvorum status',
+    async (identity) => {
+      const old = await startServer(() => identity);
+      const { client, set } = open([old.endpoint]);
+      const { signal } = new AbortController();
+      const results = await Promise.allSettled([
+        set(),
+        client.get([keyOf('k')]),
+        client.watch([keyOf('k')], { signal }).next(),
+        client.catalog.tokens(),
+      ]);
+      const reason = { code: 'UPGRADE_REQUIRED', outcome: 'not-applied' };
+      expect(results).toMatchObject(results.map(() => ({ reason })));
+      await client.groups.list();
+      expect([...old.paths]).toEqual(['ListGroups']);
+    },
+  );
+
+  test.each([
+    ['a node of 0.6.0 that catches up', [{ clusterVersion: 1 }, { clusterVersion: 6 }]],
+    ['a later node that only replays', [{ clusterVersion: 5, latestClusterVersion: 7 }]],
+  ])('is not confused with %s', async (_, identities) => {
+    const node = await startServer(() => identities.shift() ?? {});
+    expect(await open([node.endpoint]).client.catalog.tokens()).toEqual([]);
   });
 });

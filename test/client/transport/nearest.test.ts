@@ -218,7 +218,7 @@ describe('in a cluster without regions or replicas', () => {
     expect(await cluster.nodesOf(eventual(client), 2)).toEqual(['n1', 'r1']);
   });
 
-  test('nodes of release 0.1.0 are used as configured', async () => {
+  test('nodes behind a proxy that refuses probes are used as configured', async () => {
     const old = { isReleased: true };
     const cluster = new FakeCluster({ n1: old, n2: { ...old, roundTripMs: 80 }, n3: old });
     const client = await cluster.openMeasured('n2', 'n3');

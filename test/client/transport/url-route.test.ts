@@ -2,9 +2,8 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { findRoute } from '../../../client/transport/url-route.ts';
 import { openUrl } from '../../../client/open-kv.ts';
-import { parseEndpoint } from '../../../net/socket/endpoint.ts';
 import { SingleNode } from '../../cmd/single-node.ts';
-import { respond, serveHttp2 } from '../../net/http2/support.ts';
+import { serveHttp2 } from '../../net/http2/support.ts';
 import { freePorts } from '../../support/free-ports.ts';
 import { DroppingProxy } from '../../support/net/dropping-proxy.ts';
 import { systemClock } from '../../support/rpc/peer-nodes.ts';
@@ -18,7 +17,7 @@ beforeAll(async () => {
   const [first = 0, grpc = 0, third = 0] = await freePorts(4);
   [before, http] = [first, third];
   const ports = { http: { host, port: http }, grpc: { host, port: grpc } };
-  single = await SingleNode.start({ ...ports, maxClusterVersion: 1 });
+  single = await SingleNode.start(ports);
 });
 afterAll(async () => await single[Symbol.asyncDispose]());
 
@@ -43,20 +42,26 @@ test('a named node stands in for a member that is down and has the same HTTP por
   });
 });
 
-test.each([
-  ['another server', 'no', 'other'],
-  ['a node of version 0.1.0', 'ok\n', 'route'],
-])('401 from %s', async (_, livez, kind) => {
-  const server = await serveHttp2(
-    (stream, _server, headers) => {
-      stream.respond({ ':status': headers[':path'] === '/livez' ? 200 : 401 });
-      stream.resume().end(livez);
-    },
-    {},
-    before,
-  );
+async function serveMetadata(status: number, metadata: object): Promise<string> {
+  const server = await serveHttp2((stream) => {
+    stream.respond({ ':status': status });
+    stream.resume().end(JSON.stringify(metadata));
+  });
   onTestFinished(() => server.close());
-  expect(await route(`http://${host}:${before}`)).toMatchObject({ kind });
+  return `http://${host}:${server.port}`;
+}
+
+test.each([
+  [401, {}, { kind: 'other' }],
+  [200, { clusterVersion: 5 }, { code: 'UPGRADE_REQUIRED' }],
+  [200, { clusterVersion: 1 }, { kind: 'silent' }],
+  [200, { clusterVersion: 6 }, { kind: 'route' }],
+  [200, { clusterVersion: 1, latestClusterVersion: 7 }, { kind: 'route' }],
+])('the status %i with %j gives %j', async (status, versions, found) => {
+  const kvorum = { clusterId: 'a'.repeat(32), ...versions };
+  const url = await serveMetadata(status, { kvorum, endpoints: [{ url: '/v2' }] });
+  const routing = route(url, { named: [], timeoutMs: 300 });
+  expect(await routing.catch((error: unknown) => error)).toMatchObject(found);
 });
 
 test('the path of a silent default URL never falls back to the default database', async () => {
@@ -68,15 +73,4 @@ test('the path of a silent default URL never falls back to the default database'
       code: 'DATABASE_NOT_FOUND',
     });
   }
-});
-
-test('below cluster version 2, a named node that cannot identify itself is a fallback', async () => {
-  const old = await serveHttp2((stream) => respond(stream, [], { 'grpc-status': '12' }));
-  onTestFinished(() => old.close());
-  const endpoint = `${host}:${old.port}`;
-  const found = await route(`http://${host}:${http}`, { named: [endpoint, single.endpoint] });
-  if (found.kind !== 'route') throw new Error(found.reason);
-  expect(found.endpoints).toEqual([single.endpoint, endpoint]);
-  const { signal } = new AbortController();
-  (await found.pin.open(endpoint, parseEndpoint(endpoint), signal)).close();
 });

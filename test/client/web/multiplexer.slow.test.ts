@@ -33,7 +33,7 @@ class Page {
   /** Lets each open call write. */
   readonly calls = new Set<(isKeepAlive?: boolean) => void>();
   /** Requests go to these in turn. */
-  nodes: ('current' | 'older' | 'forbidden' | 'frozen')[] = ['current'];
+  nodes: ('current' | 'unimplemented' | 'forbidden' | 'frozen')[] = ['current'];
   delayMs = 10;
   bytesPerMs = Infinity;
   connections = 0;
@@ -146,7 +146,7 @@ class Page {
     const call = new PulledCall({ authorization, database: undefined }, undefined, undefined);
     if (authorization === 'wrong') call.fail(failureOf(wrongToken));
     else if (!url.endsWith(Web.Multiplex.path)) this.#feed(call, sent.subarray(5));
-    else if (node === 'older') call.fail({ code: grpcCodes.UNIMPLEMENTED, message: '' });
+    else if (node === 'unimplemented') call.fail({ code: grpcCodes.UNIMPLEMENTED, message: '' });
     else multiplex(call, sent.subarray(5), this.deps);
     const { body, contentType } = await responseOf(call, signal);
     const { bytesPerMs } = this;
@@ -265,7 +265,7 @@ test('a stream begins in a hidden tab, whose timers fire once a minute', async (
   expect(seen).toEqual([1]);
 });
 
-test.each(['older', 'forbidden'] as const)(
+test.each(['unimplemented', 'forbidden'] as const)(
   'streams go alone while sharing is refused: %s',
   async (node) => {
     const page = new Page();
@@ -273,7 +273,7 @@ test.each(['older', 'forbidden'] as const)(
     const streams = upTo(4).map(() => page.open('any'));
     await page.write(2, 1000);
     expect([page.connections, streams[0]?.seen]).toEqual([4, [1, 2]]);
-    page.nodes = ['older', 'older', 'current'];
+    page.nodes = ['unimplemented', 'unimplemented', 'current'];
     await page.write(10, 4000);
     expect(page.connections).toBe(1);
     expect(streams.map(({ seen }) => seen)).toEqual(streams.map(() => upTo(12)));

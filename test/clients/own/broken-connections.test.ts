@@ -11,7 +11,7 @@ import {
   slowElections,
   startKvCluster,
 } from '../../support/cluster/kv-cluster.ts';
-import { loadReleasedClients } from '../../support/cluster/released-build.ts';
+import { loadReleasedBuild } from '../../support/cluster/released-build.ts';
 import { DroppingProxy } from '../../support/net/dropping-proxy.ts';
 import { bunEnv, findBun } from '../../support/runtimes.ts';
 import { denoPath, root } from '../client-process.ts';
@@ -106,12 +106,11 @@ describe.each(['gRPC', 'a URL'])('a worker whose connection over %s breaks', (ro
   });
 });
 
-test.each(['this build', '0.4.0', '0.5.0'])(
+test.each(['this build', '0.6.0'])(
   'a listener of %s that stops gives back the messages that no handler has',
   async (version) => {
     const client =
-      version === 'this build' ? { openKv } : (await loadReleasedClients()).get(version);
-    if (client === undefined) throw new Error(`no client of ${version}`);
+      version === 'this build' ? { openKv } : (await loadReleasedBuild('0.6.0')).client;
     const topic = newTopic();
     const steps = Array.from({ length: 100 }, (_, at) => `${100 + at}`);
     const commit = kv.atomic();

@@ -3,9 +3,7 @@ import { expect, test } from 'vitest';
 import { KeyvKvorum } from '../../../client/adapters/keyv.ts';
 import { openKv } from '../../../client/index.ts';
 import { openKv as openWebKv } from '../../../client/web.ts';
-import { TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
 import { clusterToken as token, startKvCluster } from '../../support/cluster/kv-cluster.ts';
-import { loadReleasedBuild } from '../../support/cluster/released-build.ts';
 
 const timeoutMs = 60_000;
 const key = ['notes', 1];
@@ -59,17 +57,4 @@ test('a write of unknown outcome that arrives late does not replace its successo
   await kv.set(key, 'new');
   await late?.();
   expect((await kv.get(key)).value).toBe('new');
-});
-
-test('a node of 0.4.0 gets the sets of one key in their order', { timeout: 900_000 }, async () => {
-  const { program } = await loadReleasedBuild('0.4.0');
-  await using cluster = await TestCluster.prepare(1, { token });
-  const [node] = cluster.nodes;
-  node.start([], { program });
-  await waitFor('the node', () => node.status().catch(() => undefined));
-  await using kv = await openKv(node.endpoint, { token, timeoutMs });
-  const saves = [1, 2, 3, 4].map((value) => kv.set(key, value, { expireIn: 3_600_000 }));
-  const stamps = (await Promise.all(saves)).map(({ versionstamp }) => versionstamp);
-  expect([...new Set(stamps)].toSorted()).toEqual(stamps);
-  expect((await kv.get(key)).value).toBe(4);
 });

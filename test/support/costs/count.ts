@@ -1,6 +1,5 @@
-/** Counts what the idioms cost in a source tree, which may be that of a release. */
+/** Counts what the idioms cost. */
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -25,16 +24,12 @@ export type CostsOf = (idiom: string, client: ClientName) => Costs;
 /** The code of the clients and of the node, as CommonJS. */
 export type Bundles = { readonly root: string; readonly clients: string; readonly node: string };
 
-const thisTree = join(import.meta.dirname, '../../..');
+const root = join(import.meta.dirname, '../../..');
 /** V8 does not count the calls that it has inlined, and it optimizes at no fixed moment. */
 const withoutOptimizers = ['--no-opt', '--no-maglev'];
 
 /** Counts in a process of its own, which has manual timers and V8's coverage. */
-export async function countCosts(root = thisTree): Promise<CostsOf> {
-  // Releases up to 0.5.0 have the first path.
-  const memoryNode = existsSync(join(root, 'node/memory.ts'))
-    ? './node/memory.ts'
-    : './node/embedded/memory.ts';
+export async function countCosts(): Promise<CostsOf> {
   const [program, clients, node] = await Promise.all([
     bundle(import.meta.dirname, "import './count-main.ts'"),
     bundle(
@@ -43,7 +38,7 @@ export async function countCosts(root = thisTree): Promise<CostsOf> {
       // So the main client gets its embedded node from the count.
       ['../node/index.ts'],
     ),
-    bundle(root, `export { openMemoryNode } from '${memoryNode}'`),
+    bundle(root, "export { openMemoryNode } from './node/embedded/memory.ts'"),
   ]);
   const bundles: Bundles = { root, clients, node };
   const counting = promisify(execFile)(process.execPath, [...withoutOptimizers, '-'], { env: {} });
