@@ -1,34 +1,18 @@
 /** A client that finds and checks its cluster at the first call, and tries again at later calls until it has (A-16). */
-import type { Clock } from '../base/clock.ts';
+import type { ClientParts } from './assembly.ts';
 import { cancelledError } from './core/call-failures.ts';
 import type { KvClient } from './core/client.ts';
-import type { Connection } from './core/connection.ts';
 import { isUnavailable, KvorumCallError, notApplied } from './core/errors.ts';
 import type { CallOptions } from './core/router.ts';
-import type { SeenCommits } from './core/streams/seen-commits.ts';
-import type { TokenSource } from './core/token-source.ts';
 
 /** A call that waits looks this often at its signal and its deadline. */
 const checkMs = 250;
 
-type LazyDeps = {
-  readonly open: () => Promise<KvClient>;
-  readonly clock: Clock;
-  readonly connection: Connection;
-  readonly tokens: TokenSource | undefined;
-  /** Shared with the client that `open` returns. */
-  readonly seen: SeenCommits;
-  readonly timeoutMs: number;
-};
-
-export function lazyClient({
-  open,
-  clock,
-  connection,
-  tokens,
-  seen,
-  timeoutMs,
-}: LazyDeps): KvClient {
+/** `open` must give its client the same parts. */
+export function lazyClient(
+  { clock, connection, tokens, seen, timeoutMs }: ClientParts,
+  open: () => Promise<KvClient>,
+): KvClient {
   let opened: KvClient | undefined;
   let opening: Promise<void> | undefined;
   let failure = notApplied('UNREACHABLE', 'no node has responded yet');

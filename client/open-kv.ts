@@ -2,15 +2,17 @@
  * An open database does not keep the process alive: its timers and sockets are unreferenced, and `ProcessHold` keeps
  * the process running only while a call is pending.
  */
-import { withWall, type TestTime } from '../base/clock.ts';
+import { withWall } from '../base/clock.ts';
 import { grpcCodes } from '../base/error-codes.ts';
 import { codeOf } from '../base/errors.ts';
 import { isError } from '../base/realms.ts';
 import { ClientClock, ProcessHold, SystemRandom } from '../base/system.ts';
-import { Calls, type CallsDeps } from './internal/calls.ts';
-import type { Kv } from './kv.ts';
+import { Assembly, timeoutMsDefault } from './assembly.ts';
+import type { ClientParts, Runtime, Settings } from './assembly.ts';
+import type { Calls } from './internal/calls.ts';
+import { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
-import { settingsOf } from './deno-kv/variables.ts';
+import { isMonotonic, settingsOf } from './deno-kv/variables.ts';
 import type { ValueCodec } from './internal/values.ts';
 import { splitEndpoints } from './internal/settings.ts';
 import { memoryPath, parseEndpoint, resolveCluster, resolveTarget, urlsOf } from './target.ts';
@@ -25,20 +27,16 @@ import type {
 import type { KvUser } from './types.ts';
 import type { KvClient } from './core/client.ts';
 import { retry } from './core/attempt.ts';
-import { Connection } from './core/connection.ts';
 import { isUnavailable, notApplied, KvorumCallError } from './core/errors.ts';
-import { isUnlimited, OutageWarning } from './core/outage-warning.ts';
+import { isUnlimited } from './core/outage-warning.ts';
 import { badArgument } from './internal/keys.ts';
 import { opensLazily } from './internal/markers.ts';
 import { unsignedTokenOf } from './internal/unsigned-token.ts';
 import { lazyClient } from './lazy-client.ts';
-import { CurrentUser } from './core/current-user.ts';
-import { SeenCommits } from './core/streams/seen-commits.ts';
-import type { TokenSource } from './core/token-source.ts';
 import { TokenUse } from './core/token-use.ts';
 import { nativeRuntime, requireSockets, requireSupportedRuntime } from './native/runtime.ts';
 import { Spans } from './tracing/spans.ts';
-import { adopt, tracedKv } from './tracing/traced-kv.ts';
+import { adopt } from './tracing/traced-kv.ts';
 import { Channel } from './transport/channel.ts';
 import { ClusterPin } from './transport/cluster-pin.ts';
 import { fetchesOtherServer } from './transport/discovery.ts';
@@ -48,34 +46,26 @@ import { isWebEndpoint } from './transport/web-connection.ts';
 import { ThreadedClient } from './consumer-thread/client.ts';
 import type { NoRoute, Route, RouteOptions } from './transport/url-route.ts';
 
-const timeoutMsDefault = 10_000;
-
-type ConnectDeps = {
-  readonly hold: ProcessHold;
-  readonly connection: Connection;
-  readonly user: CurrentUser;
-  /** The source of `user` when the client was made. */
-  readonly tokens: TokenSource | undefined;
-  readonly seen?: SeenCommits;
-  /** Default: the runtime's. */
-  readonly codec?: ValueCodec;
+type ConnectDeps = ClientParts & {
+  /** The time limit for reaching a node. */
+  readonly openMs: number;
   /** Default: a new pin. */
   readonly pin?: ClusterPin;
-  /** The time limit for reaching a node. Default: that of a call. */
-  readonly openMs?: number;
   /** May throw an error of its own if waiting for the URL will not help, as with an untrusted certificate. */
   readonly onHopeless?: (reason: string) => void;
-  /** The others are for an embedded node. */
-  readonly openAsUser?: Kv['asUser'] | undefined;
-  readonly time?: TestTime | undefined;
+  /** Only for an embedded node. */
   readonly openChannel?: (endpoint: string) => Channel;
-  readonly closeNode?: (last: Promise<void>) => Promise<void>;
 };
 
 /** A client that has reached a node. */
-type Opened = { readonly client: KvClient; readonly options: OpenKvOptions; readonly spans: Spans };
+type Opened = { readonly client: KvClient; readonly spans: Spans };
 
-type Open = (deps: ConnectDeps) => Promise<Opened>;
+/** How a `Kv` reaches its cluster, for the first user and for each later one. */
+type Opener = {
+  readonly assembly: Assembly;
+  readonly options: OpenKvOptions;
+  readonly open: (deps: ConnectDeps) => Promise<Opened>;
+};
 
 type OpenUrlOptions = {
   readonly token: string | undefined;
@@ -124,18 +114,16 @@ export async function openKv(...args: readonly unknown[]): Promise<Kv> {
   requireSupportedRuntime();
   const options = resolveTarget(...args);
   if (!('path' in options) && (options.lazy === true || options.followUser === true))
-    return openLazily(options);
+    return openLazily(openerOf(options));
   const { timeoutMs } = options;
   if (typeof timeoutMs === 'number' && !(timeoutMs >= 0))
     throw badArgument('timeoutMs must be a number of milliseconds', timeoutMs);
-  const deps = newDeps('path' in options ? undefined : options);
-  if ('path' in options)
-    return await deps.hold.until(openDirectory(options, args[0] === memoryPath, deps));
+  if ('path' in options) return await holding(openDirectory(options, args[0] === memoryPath));
   try {
-    return await openNow(options, deps, (own) => openCluster(options, own));
+    return await holding(openNow(openerOf(options)));
   } catch (error) {
     let lazy: Kv | undefined;
-    const value = (): Kv => (lazy ??= openLazily(options));
+    const value = (): Kv => (lazy ??= openLazily(openerOf(options)));
     throw isUnavailable(error) ? Object.defineProperty(error, opensLazily, { value }) : error;
   }
 }
@@ -146,9 +134,9 @@ export async function openPatiently(
   codec: ValueCodec,
 ): Promise<Kv> {
   requireSupportedRuntime();
-  const deps = { ...newDeps('path' in target ? undefined : target), codec };
   if ('path' in target)
-    return await deps.hold.until(openDirectory(target, target.path === memoryPath, deps));
+    return await holding(openDirectory(target, target.path === memoryPath, { codec }));
+  const opener = openerOf(target, { codec });
   // The client's own messages name options that Deno's API lacks.
   const onHopeless = (reason: string): never => {
     const advice = target.endpoints[0]?.startsWith('https:')
@@ -157,10 +145,9 @@ export async function openPatiently(
     throw new TypeError(`${reason}${advice}`);
   };
   try {
-    const opening = openCluster(target, { ...deps, openMs: timeoutMsDefault, onHopeless });
-    return toKv(await deps.hold.until(opening), deps);
+    return await holding(openNow(opener, { openMs: timeoutMsDefault, onHopeless }));
   } catch (error) {
-    if (isUnavailable(error)) return openLazily(target, deps);
+    if (isUnavailable(error)) return openLazily(opener);
     if (isError(error) && codeOf(error) === 'UNAUTHENTICATED' && target.token === undefined) {
       const message = `${error.message}; here, set DENO_KV_ACCESS_TOKEN`;
       Object.assign(error, { stack: error.stack?.replace(error.message, () => message), message });
@@ -169,69 +156,57 @@ export async function openPatiently(
   }
 }
 
-/** An embedded database has no `cluster` to wait for. */
-function newDeps(cluster?: OpenKvOptions, token = cluster?.token): ConnectDeps {
-  const { timeoutMs = timeoutMsDefault } = cluster ?? {};
-  const clock = new ClientClock();
-  const connection = new Connection(clock);
-  if (cluster) connection.warning = new OutageWarning(cluster, clock);
-  const user = new CurrentUser(token, { clock, connection, timeoutMs });
-  return { hold: new ProcessHold(), connection, user, tokens: user.tokens };
+function assemble(settings: Settings, own?: Partial<Runtime>): Assembly {
+  const runtime = { ...nativeRuntime, clock: new ClientClock(), hold: new ProcessHold() };
+  return new Assembly(settings, { ...runtime, ...own });
+}
+
+function openerOf(options: ClusterTarget, own?: Partial<Runtime>): Opener {
+  requireSockets();
+  return { assembly: assemble(options, own), options, open: (deps) => openCluster(options, deps) };
+}
+
+function holding<T>(opening: Promise<T>): Promise<T> {
+  return new ProcessHold().until(opening);
 }
 
 /** Checks the cluster and the first user's token. A later user's client opens at that user's first call (U-8). */
-async function openNow(options: OpenKvOptions, given: ConnectDeps, open: Open): Promise<Kv> {
-  const { hold, user, tokens } = given;
-  if (tokens === undefined) return toKv(await hold.until(open(given)), given);
-  const deps = { ...given, seen: newSeen(options) };
-  const first = await hold.until(open(deps)).catch((error: unknown) => {
+async function openNow(opener: Opener, own?: Partial<ConnectDeps>): Promise<Kv> {
+  const { user } = opener.assembly;
+  const parts = opener.assembly.parts();
+  const opening = opener.open({ ...parts, openMs: parts.timeoutMs, ...own });
+  const first = await opening.catch((error: unknown) => {
     // The function's cache may have had the expired token of a former user.
-    if (user.tokens === tokens || user.view.state !== 'signed-in') throw error;
+    if (user.tokens === parts.tokens || user.view.state !== 'signed-in') throw error;
   });
-  if (first && user.tokens === tokens) return openLazily(options, deps, open, first);
+  if (first && user.tokens === parts.tokens) return openLazily(opener, first);
   first?.client.close();
-  return openLazily(options, deps, open);
+  return openLazily(opener);
 }
 
-function newSeen({ monotonic = true }: OpenKvOptions): SeenCommits {
-  return new SeenCommits(new ClientClock(), monotonic);
-}
-
-/** Gives each user a client of their own. `first` is that of the present user, if it is open. */
-function openLazily(
-  options: ClusterTarget,
-  deps: ConnectDeps = newDeps(options),
-  open: Open = (own) => openCluster(options, own),
-  first?: Opened,
-): Kv {
-  requireSockets();
-  const { endpoints, database, timeoutMs = timeoutMsDefault } = options;
-  // Waiting calls repeat the opening. An endless one would outlast them, and `close`.
-  const openMs = isUnlimited(timeoutMs) ? timeoutMsDefault : timeoutMs;
-  const clock = new ClientClock();
-  const spans = first?.spans ?? new Spans(endpoints[0], database);
-  const { seen = newSeen(options) } = deps;
-  const reopen = (): Calls => {
-    const own = { ...deps, tokens: deps.user.tokens, seen };
-    const openClient = async (): Promise<KvClient> => (await open({ ...own, openMs })).client;
-    const client = lazyClient({ ...own, open: openClient, clock, timeoutMs });
-    return toCalls({ client, options, spans }, { ...own, reopen });
+/** Each user's client opens at that user's first call. `first` is the client of the present user, if it is open. */
+function openLazily({ assembly, options, open }: Opener, first?: Opened): Kv {
+  const spans = first?.spans ?? new Spans(options.endpoints[0], options.database);
+  const openClient = (parts: ClientParts): KvClient => {
+    // Waiting calls repeat the opening. An endless one would outlast them, and `close`.
+    const openMs = isUnlimited(parts.timeoutMs) ? timeoutMsDefault : parts.timeoutMs;
+    return lazyClient(parts, async () => (await open({ ...parts, openMs })).client);
   };
-  return tracedKv(first ? toCalls(first, { ...deps, reopen }) : reopen(), spans);
+  return toKv(assembly, openClient, { spans, first: first?.client });
 }
 
-function toKv(opened: Opened, deps: ConnectDeps): Kv {
-  return tracedKv(toCalls(opened, deps), opened.spans, deps.openAsUser);
-}
-
-function toCalls(opened: Opened, deps: ConnectDeps & Pick<CallsDeps, 'reopen'>): Calls {
-  const { client, options, spans } = opened;
-  const { timeoutMs = timeoutMsDefault } = options;
-  const clock = new ClientClock();
-  const all = { client, clock, ...nativeRuntime, ...deps };
-  const calls = new Calls({ timeoutMs }, all);
-  adopt(calls.reads, spans);
-  return calls;
+function toKv(
+  assembly: Assembly,
+  openClient: (parts: ClientParts) => KvClient,
+  own: {
+    readonly spans: Spans;
+    readonly first?: KvClient | undefined;
+    readonly asUser?: Kv['asUser'] | undefined;
+  },
+): Kv {
+  const { spans, first, asUser } = own;
+  const onCalls = ({ reads }: Calls): void => void adopt(reads, spans);
+  return adopt(new Kv(assembly.calls(openClient, { first, onCalls }), asUser), spans);
 }
 
 /**
@@ -253,12 +228,13 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const mayLeaveToDeno = token === denoToken && given.database === undefined;
   const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
   const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
-  const deps = newDeps({ timeoutMs, ...given, endpoints: [url] }, token);
-  const { hold, tokens } = deps;
+  const monotonic = isMonotonic(env);
+  const assembly = assemble({ timeoutMs, monotonic, ...given, token, endpoints: [url] });
+  const { clock, connection, tokens } = assembly.parts();
   const waits = given.timeoutMs === undefined || isUnlimited(given.timeoutMs);
   const openMs = Math.min(timeoutMs, timeoutMsDefault);
   const onSilence: RouteOptions['onSilence'] = (failure, beganAt) =>
-    deps.connection.warning?.onFailure(failure, { beganAt, timeoutMs: waits ? Infinity : 0 });
+    connection.warning?.onFailure(failure, { beganAt, timeoutMs: waits ? Infinity : 0 });
   const wanted = { urls, named, isDefault, tls, allowsAnyPath: true, timeoutMs: openMs, onSilence };
   let isHopeless = false;
   const attempt = async (): Promise<Kv | undefined> => {
@@ -270,15 +246,10 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
       isHopeless = !isSilent;
       throw noRouteError(route, url);
     }
-    const claims = {
-      timeoutMs,
-      ...settingsOf(env),
-      ...given,
-      ...(token !== undefined && { token }),
-    };
+    const claims = { ...settingsOf(env), ...given, token, endpoints: route.endpoints };
+    const open: Opener['open'] = (deps) => followRoute(route, claims, { ...deps, openMs });
     try {
-      const open: Open = (own) => followRoute(route, claims, { ...own, openMs });
-      return await openNow({ ...claims, endpoints: route.endpoints }, deps, open);
+      return await openNow({ assembly, options: claims, open });
     } catch (error) {
       // A proxy may pass only the paths of KV Connect.
       if (mayLeaveToDeno && isBareRefusal(error) && error.code === 'GRPC') return undefined;
@@ -289,7 +260,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
     if (!waits || isHopeless || !isUnavailable(error)) throw error;
     return backoffMs;
   };
-  return await hold.until(retry(new ClientClock(), { attempt, onFailure }));
+  return await holding(retry(clock, { attempt, onFailure }));
 }
 
 /** `scheme://host:port` is a gRPC listener, unless it responds in plain HTTP. */
@@ -297,24 +268,18 @@ async function openCluster(
   { urls, named, isDenoUrl = false, ...options }: ClusterTarget,
   deps: ConnectDeps,
 ): Promise<Opened> {
-  requireSockets();
   if (urls === undefined) return await connect(options, deps);
-  const { token, tls, timeoutMs = timeoutMsDefault } = options;
-  const clock = new ClientClock();
+  const { token, tls } = options;
+  const { clock, connection, tokens, openMs } = deps;
+  const onSilence: RouteOptions['onSilence'] = (failure, beganAt) =>
+    connection.warning?.onFailure(failure, { beganAt });
   const endpoint = urls.at(-1)?.href ?? '';
-  const wanted = {
-    urls,
-    named,
-    allowsAnyPath: isDenoUrl,
-    tls,
-    timeoutMs: deps.openMs ?? timeoutMs,
-    onSilence: onSilenceOf(deps),
-  };
+  const wanted = { urls, named, allowsAnyPath: isDenoUrl, tls, timeoutMs: openMs, onSilence };
   const find = (more: Partial<RouteOptions>): Promise<Route | NoRoute> =>
-    findRouteWith(deps.tokens ?? fixedToken(token), { ...wanted, ...more });
+    findRouteWith(tokens ?? fixedToken(token), { ...wanted, ...more });
   // The same environment has the URL and `named`, which may therefore stand in for the URL.
   if (named !== undefined) {
-    const deadline = clock.monotonic() + wanted.timeoutMs;
+    const deadline = clock.monotonic() + openMs;
     const route = await find({ isDefault: true });
     if (route.kind === 'silent' && !route.isFinal) throw noRouteError(route, endpoint);
     try {
@@ -342,16 +307,12 @@ async function openCluster(
   return await followRoute(route, options, deps);
 }
 
-function onSilenceOf({ connection }: ConnectDeps): RouteOptions['onSilence'] {
-  return (failure, beganAt) => connection.warning?.onFailure(failure, { beganAt });
-}
-
 function fixedToken(token: ConnectOptions['token']): string | undefined {
   return typeof token === 'function' ? undefined : token;
 }
 
 async function findRouteWith(
-  token: TokenSource | string | undefined,
+  token: ClientParts['tokens'] | string,
   options: RouteOptions,
 ): Promise<Route | NoRoute> {
   const clock = new ClientClock();
@@ -389,7 +350,7 @@ function noRouteError(found: NoRoute, endpoint: string): Error {
 async function openDirectory(
   { path, log, ...options }: OpenPathOptions,
   isMemory: boolean,
-  connectDeps: ConnectDeps,
+  runtime?: Partial<Runtime>,
 ): Promise<Kv> {
   // Imported lazily, so that a client of a cluster loads no server code.
   const { isDataDirectory, openEmbeddedNode, openMemoryNode } = await import('../node/index.ts');
@@ -399,19 +360,26 @@ async function openDirectory(
   const inMemory = isMemory || (path === memoryPath && !isDataDirectory(path));
   const node = await (inMemory ? openMemoryNode(deps) : openEmbeddedNode(path, deps));
   const { time } = node;
-  const open = async (token: string | undefined, own: ConnectDeps): Promise<Kv> => {
+  const open = async (
+    token: string | undefined,
+    own: Partial<Runtime>,
+    asUser?: Kv['asUser'],
+  ): Promise<Kv> => {
     const dial = async (): Promise<ReturnType<typeof node.connect>> =>
       await Promise.resolve(node.connect(token));
     const openChannel = (endpoint: string): Channel => new Channel(endpoint, {}, { clock, dial });
-    const embedded = { ...own, openChannel, time };
-    return toKv(await connect({ ...options, endpoints: [path] }, embedded), embedded);
+    const assembly = assemble({ ...options, token }, { ...own, time });
+    const parts = assembly.parts();
+    const embedded = { ...parts, openMs: parts.timeoutMs, openChannel };
+    const { client, spans } = await connect({ ...options, endpoints: [path] }, embedded);
+    return toKv(assembly, () => client, { spans, asUser });
   };
   const users = new Set<Kv>();
   const openAsUser = async (user: KvUser | string): Promise<Kv> => {
     const leave = async (last: Promise<void>): Promise<void> =>
       await last.then(() => void users.delete(kv));
     const token = unsignedTokenOf(user, time?.now() ?? 0);
-    const kv = await open(token, { ...newDeps(undefined, token), closeNode: leave });
+    const kv = await open(token, { closeNode: leave });
     users.add(kv);
     return kv;
   };
@@ -422,7 +390,7 @@ async function openDirectory(
     );
   };
   try {
-    return await open(undefined, { ...connectDeps, closeNode, openAsUser: time && openAsUser });
+    return await open(undefined, { ...runtime, closeNode }, time && openAsUser);
   } catch (error) {
     await node.close();
     throw error;
@@ -435,19 +403,25 @@ function isNotGrpcListener(error: KvorumCallError): boolean {
 }
 
 async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened> {
-  const { endpoints, timeoutMs = timeoutMsDefault, monotonic = true } = target;
-  const token = fixedToken(target.token);
-  const options = { ...target, token, timeoutMs, monotonic, isBackground: true };
-  const clock = new ClientClock();
+  const { endpoints } = target;
+  const { clock, timeoutMs, connection, seen, tokens, openMs, openChannel } = deps;
+  const options = { ...target, token: fixedToken(target.token), timeoutMs, isBackground: true };
   // Through a proxy that buffers requests, the check below would only time out.
   const opening = { isOver: false, isWebServer: false };
   const onWebServer = (): void => {
     opening.isWebServer = true;
     if (!opening.isOver) client.close();
   };
-  const { pin = new ClusterPin(endpoints, { onWebServer }), openMs = timeoutMs } = deps;
-  const client: ThreadedClient = new ThreadedClient(options, { clock, pin, ...deps });
-  const isEmbedded = deps.closeNode !== undefined;
+  const { pin = new ClusterPin(endpoints, { onWebServer }) } = deps;
+  const client: ThreadedClient = new ThreadedClient(options, {
+    clock,
+    pin,
+    connection,
+    seen,
+    tokens,
+    openChannel,
+  });
+  const isEmbedded = openChannel !== undefined;
   // Checks that a node is reachable and accepts the token.
   const check = (): Promise<unknown> =>
     client.get([], { consistency: 'eventual', timeoutMs: openMs });
@@ -461,5 +435,5 @@ async function connect(target: OpenKvOptions, deps: ConnectDeps): Promise<Opened
   }
   opening.isOver = true;
   const spans = new Spans(isEmbedded ? undefined : endpoints[0], target.database);
-  return { client: adopt(client, spans), options, spans };
+  return { client: adopt(client, spans), spans };
 }

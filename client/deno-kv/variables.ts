@@ -27,8 +27,11 @@ export function settingsOf(env: ReadVariable): {
   readonly monotonic: boolean;
   readonly leaseMs?: number;
 } {
-  const monotonic = !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
-  return { monotonic, ...leaseFrom(env) };
+  return { monotonic: isMonotonic(env), ...leaseFrom(env) };
+}
+
+export function isMonotonic(env: ReadVariable): boolean {
+  return !/^\s*(?:false|0)\s*$/i.test(env('KVORUM_MONOTONIC') ?? '');
 }
 
 function leaseFrom(env: ReadVariable): { readonly leaseMs?: number } {

@@ -5,7 +5,6 @@
 import { toObject } from '../../base/realms.ts';
 import { AtomicOperation } from '../atomic-operation.ts';
 import { KvorumCallError } from '../core/errors.ts';
-import type { Calls } from '../internal/calls.ts';
 import { Reads } from '../internal/reads.ts';
 import { Kv } from '../kv.ts';
 import { KvQueue } from '../queue.ts';
@@ -32,10 +31,6 @@ type Wrappers<T> = { readonly [K in keyof T]?: Wrapper } & {
 /** An object that is not here makes no spans. */
 const spansByOwner = new WeakMap<object, Spans>();
 const ignore = (): void => undefined;
-
-export function tracedKv(calls: Calls, spans: Spans, openAsUser?: Kv['asUser']): Kv {
-  return adopt(new Kv(calls, openAsUser), spans);
-}
 
 export function adopt<T>(owner: T, spans: Spans): T {
   spansByOwner.set(toObject(owner), spans);

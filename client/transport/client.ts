@@ -23,7 +23,7 @@ export type KvorumClientDeps = Pick<CoreDeps, 'seen'> & {
   readonly tokens?: TokenSource | undefined;
   readonly connection?: Connection | undefined;
   /** Default: a gRPC `Channel`. */
-  readonly openChannel?: (endpoint: string) => ClientChannel;
+  readonly openChannel?: ((endpoint: string) => ClientChannel) | undefined;
 };
 
 export class KvorumClient extends CoreClient {

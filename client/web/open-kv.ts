@@ -1,17 +1,12 @@
 import { toObject } from '../../base/realms.ts';
+import { Assembly, type ClientParts } from '../assembly.ts';
 import { CoreClient } from '../core/client.ts';
-import { Connection } from '../core/connection.ts';
-import { CurrentUser } from '../core/current-user.ts';
-import { isUnlimited, OutageWarning } from '../core/outage-warning.ts';
-import { SeenCommits } from '../core/streams/seen-commits.ts';
 import type { KvCachedTokenFunction, KvTokenFunction } from '../core/token-function.ts';
 import type { ClientChannel } from '../core/transport.ts';
-import { Calls } from '../internal/calls.ts';
 import { isAbsent, type ShapeOf } from '../internal/arguments.ts';
 import { opensNow } from '../internal/markers.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
 import type { AccessOptions, Location } from '../internal/settings.ts';
-import { warnOnce } from '../internal/warn-once.ts';
 import { Kv } from '../kv.ts';
 import { callerContext } from '../transaction/caller-context.ts';
 import { cacheModes } from './fetch-cache.ts';
@@ -54,7 +49,7 @@ function openNow(...args: readonly unknown[]): Kv {
     shape: { ...accessShape, ...fetchShape, tls: 'parsed' },
     resolve: (url) => url && parseUrl(resolveInPage(url)),
   });
-  const { token, database, timeoutMs = 10_000, monotonic = true } = settings;
+  const { token, database, timeoutMs, monotonic } = settings;
   const endpoints = settings.endpoints?.filter((url) => url !== '') ?? [];
   if (!endpoints[0] || !token) throw new TypeError('openKv needs { endpoints: [url], token }');
   if (settings.tls) {
@@ -64,33 +59,23 @@ function openNow(...args: readonly unknown[]): Kv {
   }
   const fetching = readFetchOptions(settings);
   const fields: [string, string][] = [];
-  // A page shows the state of its connection instead, as its live lists wait whenever the device is offline.
-  const warning =
-    isBrowser() && !isUnlimited(timeoutMs)
-      ? undefined
-      : new OutageWarning({ endpoints, timeoutMs }, clock);
   if (typeof token === 'string') fields.push(['authorization', `Bearer ${token}`]);
   if (database) fields.push(['kvorum-database', database]);
-  // Otherwise a page with only live lists would stay empty without a word.
-  const connection = new Connection(clock, ({ message }) => {
-    if (isBrowser()) warnOnce(`cannot connect: ${message}`);
-  });
-  connection.warning = warning;
-  const shared = { clock, connection, isolatesRequests };
-  const user = new CurrentUser(token, { ...shared, timeoutMs });
-  const seen = new SeenCommits(clock, monotonic);
   const openChannel = (url: string): ClientChannel =>
     fetchChannel(url, fields, endpoints.length > 1, clock, fetching);
-  const reopen = (): Calls => {
-    const { tokens } = user;
-    const client = new CoreClient(
-      { endpoints, timeoutMs },
-      { ...shared, tokens, seen, openChannel },
-    );
-    const runtime = { codec, random, callerContext, sender: keyedSender };
-    return new Calls({ timeoutMs }, { ...shared, ...runtime, client, user, reopen });
+  const openClient = (parts: ClientParts): CoreClient =>
+    new CoreClient({ endpoints, timeoutMs: parts.timeoutMs }, { ...parts, openChannel });
+  const runtime = {
+    clock,
+    codec,
+    random,
+    callerContext,
+    isolatesRequests,
+    sender: keyedSender,
+    isPage: isBrowser(),
   };
-  return new Kv(reopen());
+  const assembly = new Assembly({ endpoints, token, timeoutMs, monotonic }, runtime);
+  return new Kv(assembly.calls(openClient));
 }
 
 function readFetchOptions(settings: object): FetchOptions {

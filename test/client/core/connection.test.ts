@@ -27,7 +27,7 @@ function setUp({ isLazy = false } = {}) {
   const options = { endpoints: ['node'], timeoutMs: 10_000 };
   const real = new CoreClient(options, { clock, connection, openChannel: () => channel });
   const open = vi.fn<() => Promise<unknown>>(() => respond().then(() => real));
-  const client = isLazy ? lazyClient({ open, clock, connection, timeoutMs: 10_000 }) : real;
+  const client = isLazy ? lazyClient({ clock, connection, timeoutMs: 10_000 }, open) : real;
   const kv = new Kv(
     new Calls(options, { ...nativeRuntime, client, clock, connection, sender: keyedSender }),
   );
