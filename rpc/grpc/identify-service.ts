@@ -1,4 +1,5 @@
 /** `KV.Identify` needs no token: a client calls it to verify the cluster before it sends one. */
+import { latestClusterVersion } from '../../api/model/index.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import type { Gateway } from '../../service/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
@@ -23,6 +24,7 @@ export function identifyHandler(
       const response = wire.IdentifyResponse.encode({
         clusterId: relay?.routing.publicClusterId ?? clusterId,
         clusterVersion,
+        latestClusterVersion,
         httpPort,
         ...relay?.routing.generations,
       }).finish();

@@ -12,6 +12,7 @@ import { InvariantError } from '../../base/invariant.ts';
 import { isPromise } from '../../base/realms.ts';
 import type { AtomicCommand, CommandResult } from '../../storage/index.ts';
 import { DatabaseMovingError, InvalidRequestError } from '../../api/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import { toSessionError } from '../codec/session-codec.ts';
 import {
@@ -211,6 +212,7 @@ class KvConnect {
     return {
       clusterId: this.#deps.relay?.routing.publicClusterId ?? clusterId,
       clusterVersion,
+      latestClusterVersion,
       database,
     };
   }

@@ -46,6 +46,7 @@ function supportedVersions(body: Uint8Array): readonly unknown[] | undefined {
 export type NodeIdentity = {
   readonly clusterId: string;
   readonly clusterVersion: number;
+  readonly latestClusterVersion: number;
   readonly database: string | undefined;
 };
 

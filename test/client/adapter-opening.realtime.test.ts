@@ -87,7 +87,10 @@ test('a call gets only the time that the opening has left, and keeps its place',
 
 test('the limit also covers the check of a client that is offline', async () => {
   const connection = { state: 'offline', check: () => new Promise(() => undefined) };
-  const store = new KeyvKvorum({ kv: { setBlob: undefined, connection }, timeoutMs: 10 });
+  const store = new KeyvKvorum({
+    kv: { setBlob: undefined, user: undefined, connection },
+    timeoutMs: 10,
+  });
   await expect(store.get('key')).rejects.toMatchObject({ code: 'UNREACHABLE' });
 });
 

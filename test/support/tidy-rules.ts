@@ -262,7 +262,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'verify/chaos': anything,
   'tools/console/server': anything,
   cmd: anything,
-  'client/transport': ['crypto', 'http2', 'net'],
+  'client/transport': ['http2', 'net'],
   client: ['buffer', 'crypto', 'fs', 'tls', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
   deploy: ['fs', 'http', 'https'],

@@ -201,7 +201,8 @@ function isAuthError(error: unknown): error is KvorumError {
 function isConnectionError(error: unknown): error is KvorumError {
   if (!(error instanceof KvorumError)) return false;
   if (hasReason(error, 'GROUP_NOT_JOINED') || error.code === 'OVERLOADED') return true;
-  return error.code === 'HANDSHAKE_FAILED' || (error.code === 'GRPC' && !error.retryable);
+  if (error.code === 'GRPC' || error.code === 'UPGRADE_REQUIRED') return !error.retryable;
+  return error.code === 'HANDSHAKE_FAILED';
 }
 
 function combine(
