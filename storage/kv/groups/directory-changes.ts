@@ -3,6 +3,7 @@ import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
+import type { KeyText } from '../model/keyspace.ts';
 import { kindOf } from '../records/kinds.ts';
 import { handOverJobs } from '../schedule/schedules.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
@@ -106,11 +107,12 @@ export function createResident(
   };
 }
 
-/** The records of the directory that a node of an older release does not store. */
-const mirroredSince: Readonly<Record<string, number>> = {
-  dropOrder: featureVersions.groupHistories,
-  keyRing: featureVersions.signingKeys,
-};
+/** Leaves out the records of the directory that a node of release 0.3.0 does not store. */
+function isMirrored(key: KeyText, clusterVersion: number): boolean {
+  const name = kindOf(key)?.name;
+  if (name === 'dropOrder') return hasHistories(clusterVersion);
+  return name === 'keyRing' ? clusterVersion >= featureVersions.signingKeys : isDirectoryKey(key);
+}
 
 export function mirror(
   { records, version }: wire.Mirror,
@@ -121,9 +123,8 @@ export function mirror(
   const { directory } = catalog;
   const { identity } = directory;
   if (identity === undefined || directory.isAuthority) return outdated;
-  const given = [...fromStoredRecords(records)].filter(
-    ([key]) =>
-      isDirectoryKey(key) && state.version.current >= (mirroredSince[kindOf(key)?.name ?? ''] ?? 0),
+  const given = [...fromStoredRecords(records)].filter(([key]) =>
+    isMirrored(key, state.version.current),
   );
   const staged = [...catalog.staged.values()];
   const stored = given.flatMap(([key, record]) => [...catalog.mirror(key, record, now)]);
