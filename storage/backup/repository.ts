@@ -264,13 +264,7 @@ async function checkFulls(
 export function byCluster(
   objects: readonly RepositoryObject[],
 ): ReadonlyMap<ClusterId, readonly RepositoryObject[]> {
-  const clusters = new Map<ClusterId, RepositoryObject[]>();
-  for (const object of objects) {
-    const own = clusters.get(object.clusterId) ?? [];
-    own.push(object);
-    clusters.set(object.clusterId, own);
-  }
-  return clusters;
+  return Map.groupBy(objects, ({ clusterId }) => clusterId);
 }
 
 const fullPattern =

@@ -84,13 +84,10 @@ export class RecordRepair implements RecordRepairs {
       return undefined;
     const { logger, onFound, onFatal } = this.#deps;
     logger.error({ keySpace: key.charAt(0) }, 'a record is damaged');
-    let onRound: ((copy?: string) => void) | undefined;
-    const copy = new Promise<string | undefined>((resolve) => {
-      onRound = resolve;
-    });
-    const endWait = (): void => onRound?.();
+    const { promise: copy, resolve: onRound } = Promise.withResolvers<string | undefined>();
+    const endWait = (): void => onRound(undefined);
     this.#waits.add(endWait);
-    const outcome = this.#repair({ key, stored }, (found) => onRound?.(found))
+    const outcome = this.#repair({ key, stored }, onRound)
       .then(
         (isRepaired) => {
           this.#pending.delete(key);

@@ -8,7 +8,7 @@ import { CorruptionError } from '../errors.ts';
 import { decodeBackupState, encodeStoppedBackup } from './backup/backup-codec.ts';
 import { keyOfKeptSetting } from './backup/backup-record.ts';
 import { CheckedEngine } from './checked-engine.ts';
-import { putLookupMarker } from './lookup-marker.ts';
+import { putLookupMarker } from './migrations/lookup-marker.ts';
 import { journalOfSnapshot } from './memtable/apply-journal.ts';
 import type { CheckpointMark } from './memtable/checkpoint-mark.ts';
 import { decodeCheckpointMark, encodeCheckpointMark } from './memtable/checkpoint-mark.ts';

@@ -38,7 +38,7 @@ import { putMismatch } from './mismatch-marker.ts';
 import type { IndexSet } from './indexes/index-set.ts';
 import { reclaimKeysMaxDefault } from './ranges/reclaim.ts';
 import type { KeyText } from './model/keyspace.ts';
-import { repairLookupsIfNeeded } from './lookup-marker.ts';
+import { repairLookupsIfNeeded } from './migrations/lookup-marker.ts';
 import type { ReadView } from './read/reader.ts';
 import { FileSources } from './snapshot/files/file-sources.ts';
 import { IncomingSnapshots } from './snapshot/incoming-snapshots.ts';
@@ -230,10 +230,9 @@ export class KvStateMachine extends StateQueries implements StateMachine<Applied
   async whenDrained(): Promise<void> {
     if (this.state.prefetcher.isFetching) return await this.state.prefetcher.whenFetched();
     await this.#lock.installing;
-    const shortage = new Promise<void>((resolve) => {
-      this.#onShortage = resolve;
-    });
-    await Promise.race([this.#lock.writing, shortage]);
+    const shortage = Promise.withResolvers<void>();
+    this.#onShortage = shortage.resolve;
+    await Promise.race([this.#lock.writing, shortage.promise]);
   }
 
   /** Begins to store the results of scans, unless a checkpoint is about to. */

@@ -34,7 +34,7 @@ import { storageRange } from './changes/change-range.ts';
 import type { KeyText } from './model/keyspace.ts';
 import type { EncodedRange } from './read/reader.ts';
 import type { StoredEntry } from './model/record.ts';
-import { knownReplacementOf } from './results/old-replacements.ts';
+import { knownReplacementOf } from './migrations/old-replacements.ts';
 import { plainSpace } from './catalog/result-spaces.ts';
 import { findFirstResult, idempotencyKey } from './session/idempotency.ts';
 import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';

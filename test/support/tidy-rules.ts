@@ -400,7 +400,7 @@ const valueImport = /^(?:import|export)\s(?!type\b)[^'";=]*?\bfrom\s*['"]([^'"\n
 /** The subfolders of storage/kv, lowest first. */
 const kvOrder =
   `records model scan memtable backup queue schedule ranges expiry indexes blobs counts usage mutations directory
-  catalog results read changes snapshot groups touches validation session load commands prefetch range-checks`.split(
+  catalog results migrations read changes snapshot groups touches validation session load commands prefetch range-checks`.split(
     /\s+/,
   );
 

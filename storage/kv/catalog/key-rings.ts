@@ -133,7 +133,7 @@ export class KeyRings {
       if (databases?.delete(database) === true && databases.size === 0) this.#trusting.delete(name);
     }
     for (const { name } of ring?.issuers ?? [])
-      this.#trusting.set(name, (this.#trusting.get(name) ?? new Set<number>()).add(database));
+      this.#trusting.getOrInsertComputed(name, () => new Set()).add(database);
     if (ring === undefined) this.#rings.delete(database);
     else this.#rings.set(database, ring);
     this.recount(database);

@@ -13,7 +13,6 @@ import {
   changeChunksPrefix,
   changeValuesPrefix,
   changeWindowKey,
-  legacyChangeKeys,
 } from '../model/keyspace.ts';
 import { forEachRecord } from '../scan/engine-scan.ts';
 import type { LoggedValues } from './logged-values.ts';
@@ -56,31 +55,20 @@ export function findWindow(engine: Engine): ChangeWindow | undefined {
 
 /** Returns all chunks in order. Throws `CorruptionError` if a record is malformed. */
 export async function readChunks(engine: Engine): Promise<Chunk[]> {
-  return (await readAll(engine, changeChunksPrefix)).map(([, text]) => {
+  const chunks: Chunk[] = [];
+  await forEachRecord(engine, changeChunksPrefix, (_, text) => {
     const [own = '', ...others] = text.split(',');
     const [first, last, at, file, position, characters, crc] = readCounts(own, 7);
     const values = others.length === 0 ? undefined : others.map(decodeValues);
     const place = { file, position, characters, crc };
-    return { first: asLogIndex(first), last: asLogIndex(last), at, values, ...place };
+    chunks.push({ first: asLogIndex(first), last: asLogIndex(last), at, values, ...place });
   });
+  return chunks;
 }
 
 function decodeValues(text: string): LoggedValues {
   const [index, count, bytes] = readCounts(text, 3);
   return { index, count, bytes };
-}
-
-/**
- * Returns deletes for a change log in the legacy layout, with its texts in the engine, which this build cannot read.
- */
-export async function deleteLegacyChunks(engine: Engine): Promise<readonly EngineWrite[]> {
-  const { window, chunks, texts } = legacyChangeKeys;
-  if (engine.get(window) === undefined) return [];
-  const keys = (await readAll(engine, chunks)).flatMap(([key]) => [
-    key,
-    texts + key.slice(chunks.length),
-  ]);
-  return [window, ...keys].map((key) => ({ kind: 'delete', key }));
 }
 
 /** Deletes the window, chunks and aliases. `engine` must not verify checksums, because the records may be damaged. */
@@ -89,15 +77,6 @@ export async function dropChunks(engine: Engine): Promise<void> {
   for (const prefix of [changeChunksPrefix, changeValuesPrefix])
     await forEachRecord(hostOf(engine), prefix, (key) => keys.push(key));
   await engine.write(keys.map((key) => ({ kind: 'delete', key })));
-}
-
-async function readAll(
-  engine: Engine,
-  prefix: string,
-): Promise<readonly (readonly [string, string])[]> {
-  const found: (readonly [string, string])[] = [];
-  await forEachRecord(engine, prefix, (key, record) => found.push([key, record]));
-  return found;
 }
 
 function readCounts(text: string, count: 2): readonly [number, number];

@@ -19,17 +19,11 @@ import type { EngineWrite } from '../../engine/engine.ts';
 import { TextFiles } from '../../engine/text-files.ts';
 import { lengthOfCommit, walkCommits } from './change-codec.ts';
 import type { Chunk } from './change-chunks.ts';
-import {
-  findWindow,
-  putChunk,
-  putWindow,
-  readChunks,
-  deleteLegacyChunks,
-  deleteChunk,
-} from './change-chunks.ts';
+import { findWindow, putChunk, putWindow, readChunks, deleteChunk } from './change-chunks.ts';
 import type { SlotRange, CommittedChanges } from './change-range.ts';
 import { RangeCommits } from './change-range.ts';
 import type { EncodedEffects } from '../effects.ts';
+import { deleteLegacyChunks } from '../migrations/legacy-chunks.ts';
 import { ChunkBuilder } from './chunk-builder.ts';
 import {
   aliasOf,

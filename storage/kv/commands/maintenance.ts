@@ -4,7 +4,7 @@ import { joinWrites } from '../effects.ts';
 import { nothing, onlyJumps } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 import { hasJumps, jumpForTerm } from '../apply-jumps.ts';
-import { spacesAtRise } from '../results/old-replacements.ts';
+import { spacesAtRise } from '../migrations/old-replacements.ts';
 import { countResults } from '../results/shares.ts';
 import { asTerm } from '../../../base/brand.ts';
 import type * as wire from '../../../protos/gen/storage.ts';

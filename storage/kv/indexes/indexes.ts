@@ -51,7 +51,7 @@ export class Indexes {
     const bySlot = new Map<Slot, StoredIndex[]>();
     await forEachRecord(engine, indexesPrefix, (key, record) => {
       const index = decodeIndex(key, record);
-      if (!index.isDropped) bySlot.set(index.slot, [...(bySlot.get(index.slot) ?? []), index]);
+      if (!index.isDropped) bySlot.getOrInsert(index.slot, []).push(index);
       indexes.#enqueue(index);
     });
     indexes.#set = new IndexSet(bySlot);

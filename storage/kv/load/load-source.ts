@@ -24,7 +24,7 @@ import { emptyHold, encodeHold, holdKey, readHold, type Hold } from '../queue/ho
 import { commitIndexOf, decodeQueueKey, isHeldKey, isMessageKey } from '../queue/queue-keys.ts';
 import { readSchedules, withoutPause } from '../queue/schedule-record.ts';
 import { inheritResults } from '../results/inherited.ts';
-import { resultSpaceOf } from '../results/old-replacements.ts';
+import { resultSpaceOf } from '../migrations/old-replacements.ts';
 import { resultsPrefix } from '../results/result-record.ts';
 import { encodeRecords, type SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import type { KvStateMachine } from '../state-machine.ts';

@@ -185,7 +185,7 @@ export const mismatchMarkerKey = `${localPrefix}fence`;
 /** The next key to migrate to format 5; absent once the migration is complete. */
 export const migrationMarkerKey = `${localPrefix}migration`;
 
-/** Shows that lookups in a format 4 state can be trusted; see lookup-marker.ts. */
+/** Shows that lookups in a format 4 state can be trusted; see migrations/lookup-marker.ts. */
 export const lookupMarkerKey = `${localPrefix}lookups`;
 
 /** The change log is local and sorts last, so a scan of everything else can stop here. */

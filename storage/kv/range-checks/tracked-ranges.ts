@@ -34,8 +34,7 @@ export class TrackedRanges {
   /** Tracks the range from the applied state on, until `remove`. */
   add(database: DatabaseNumber, range: CheckedRange): TrackedRange {
     const tracked = new TrackedRange(database, range, this.#state);
-    const others = this.#bySlot.get(tracked.slot) ?? new Set();
-    this.#bySlot.set(tracked.slot, others.add(tracked));
+    this.#bySlot.getOrInsertComputed(tracked.slot, () => new Set()).add(tracked);
     return tracked;
   }
 

@@ -23,7 +23,7 @@ import {
   snapshotMarkerKey,
   textOfBytes,
 } from '../model/keyspace.ts';
-import { putLookupMarker } from '../lookup-marker.ts';
+import { putLookupMarker } from '../migrations/lookup-marker.ts';
 import { addToTotals, decodeHeader, decodeChunk, noTotals } from './snapshot-format.ts';
 import type { SnapshotRecord, SnapshotTotals } from './snapshot-format.ts';
 import { findSnapshotMarker, putSnapshotMarker } from './snapshot-marker.ts';

@@ -173,10 +173,10 @@ class FileSource implements SnapshotSource {
     this.#deps = deps;
     this.lastApplied = deps.lastApplied;
     if (deps.isKept) this.#keeping = Promise.resolve();
-    let onPinned: (() => void) | undefined;
-    this.pinned = new Promise((resolve) => void (onPinned = resolve));
+    const { promise, resolve: onPinned } = Promise.withResolvers<void>();
+    this.pinned = promise;
     this.#linked = deps
-      .link(() => onPinned?.())
+      .link(onPinned)
       .catch((error: unknown) => this.#fail(error))
       .finally(onPinned);
   }

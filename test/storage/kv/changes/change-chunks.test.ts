@@ -7,9 +7,9 @@ import {
   putChunk,
   putWindow,
   readChunks,
-  deleteLegacyChunks,
   deleteChunk,
 } from '../../../../storage/kv/changes/change-chunks.ts';
+import { deleteLegacyChunks } from '../../../../storage/kv/migrations/legacy-chunks.ts';
 import { changeChunkKey, changeWindowKey } from '../../../../storage/kv/model/keyspace.ts';
 
 const chunkAt = (first: number) => ({

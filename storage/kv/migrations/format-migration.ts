@@ -5,14 +5,14 @@
  * Each step rewrites some records in one batch, with a marker from which a restart resumes. No other write may
  * interleave with a step. Values keep their meaning, so views, caches and the state hash are unaffected.
  */
-import { isVerifiedHead } from '../engine/engine.ts';
-import type { Engine, EngineWrite } from '../engine/engine.ts';
-import type { TablesCheck } from '../engine/table-check.ts';
-import type { CheckedEngine } from './checked-engine.ts';
-import { changeValuesPrefix, lookupMarkerKey, migrationMarkerKey } from './model/keyspace.ts';
-import { inRawForm } from './model/record.ts';
-import { hasEnvelope } from './record-checksum.ts';
-import { batchesOf } from './scan/engine-scan.ts';
+import { isVerifiedHead } from '../../engine/engine.ts';
+import type { Engine, EngineWrite } from '../../engine/engine.ts';
+import type { TablesCheck } from '../../engine/table-check.ts';
+import type { CheckedEngine } from '../checked-engine.ts';
+import { changeValuesPrefix, lookupMarkerKey, migrationMarkerKey } from '../model/keyspace.ts';
+import { inRawForm } from '../model/record.ts';
+import { hasEnvelope } from '../record-checksum.ts';
+import { batchesOf } from '../scan/engine-scan.ts';
 
 /** Records read per turn of the event loop. */
 const recordsPerTurn = 500;

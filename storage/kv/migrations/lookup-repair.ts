@@ -1,6 +1,6 @@
 /**
  * Repairs a LevelDB in which a build that held snapshots across writes may have left an older version of a key above a
- * newer one (`level-snapshot.ts`). An iterator merges all levels and sees the newest version, but a lookup stops at the
+ * newer one (engine/level-snapshot.ts). An iterator merges all levels and sees the newest version, but a lookup stops at the
  * first. The repair rewrites the newest version on top. It changes no contents and is safe to interrupt and repeat.
  *
  * It rewrites a key if:
@@ -8,10 +8,10 @@
  * - it is deleted but a lookup finds it. Iterators skip deleted keys, so these come from the tables' tombstones;
  * - it is the first key of a table: its versions may span two adjacent tables, which a compaction could separate.
  */
-import type { Disk } from '../disk/disk.ts';
-import type { Engine, EngineIterator, EngineSnapshot, EngineWrite } from './engine.ts';
-import { readTableKeys } from './table-check.ts';
-import { levelOf } from './value-log/value-log-engine.ts';
+import type { EngineDirectory } from '../../engine/engine-directory.ts';
+import type { Engine, EngineIterator, EngineSnapshot, EngineWrite } from '../../engine/engine.ts';
+import { readTableKeys } from '../../engine/table-check.ts';
+import { levelOf } from '../../engine/value-log/value-log-engine.ts';
 
 const recordsPerTurn = 500;
 const batchWritesMax = 1000;
@@ -21,12 +21,12 @@ const batchCharactersMax = 1024 * 1024;
  * Returns the number of keys whose lookup was wrong. Needs exclusive write access. Throws `CorruptionError` for a
  * damaged table.
  */
-export async function repairLookups(engine: Engine, disk: Pick<Disk, 'open'>): Promise<number> {
+export async function repairLookups({ engine, files }: EngineDirectory): Promise<number> {
   const snapshot = engine.snapshot();
   const { iterator, paths } = await pinTables(engine, snapshot);
   const rewrites = new Rewrites(engine);
   try {
-    for (const path of paths) await repairKeysOfTable(path, { engine, snapshot, disk, rewrites });
+    for (const path of paths) await repairKeysOfTable(path, { engine, snapshot, files, rewrites });
     for (;;) {
       const pairs = await iterator.next(recordsPerTurn);
       if (pairs.length === 0) break;
@@ -61,12 +61,12 @@ async function repairKeysOfTable(
   deps: {
     readonly engine: Engine;
     readonly snapshot: EngineSnapshot;
-    readonly disk: Pick<Disk, 'open'>;
+    readonly files: EngineDirectory['files'];
     readonly rewrites: Rewrites;
   },
 ): Promise<void> {
-  const { engine, snapshot, disk, rewrites } = deps;
-  for await (const { key, isFirst } of readTableKeys(path, disk)) {
+  const { engine, snapshot, files, rewrites } = deps;
+  for await (const { key, isFirst } of readTableKeys(path, files.disk)) {
     if (!isFirst && engine.get(key) === undefined) continue;
     const iterator = snapshot.iterate({ start: key, end: `${key}\0`, reverse: false });
     try {
