@@ -28,13 +28,15 @@ export async function awaitClusterVersion(
   await gateway.readBarrier(times);
   const caughtUpAt = clock.monotonic();
   // Every new cluster rises to the oldest version, and a slow disk must not fail its first write.
-  const waitMs = needed > oldestClusterVersion ? upgradeWaitMs : Infinity;
+  const isRising = needed <= oldestClusterVersion;
+  const waitMs = isRising ? Infinity : upgradeWaitMs;
   const deadline = asMonotonicMs(Math.min(times.deadline, caughtUpAt + waitMs));
   while (state.clusterVersion < needed) {
     if (clock.monotonic() >= deadline) {
       // If an election used up most of the time, the new leader had no chance to raise the version.
       const wasCutShort = caughtUpAt - beganAt > times.deadline - caughtUpAt;
-      throw wasCutShort
+      // The rise to the oldest version needs only a working leader. A client repeats after NO_LEADER, but not after UPGRADE_REQUIRED.
+      throw wasCutShort || isRising
         ? new NoLeaderError()
         : new UpgradeRequiredError(needed, state.clusterVersion);
     }

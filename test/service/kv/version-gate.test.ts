@@ -12,19 +12,19 @@ import { atomic } from '../../support/storage/kv-fixture.ts';
 const deletion = atomic({ mutations: [{ kind: 'delete', key: encodeKey(['a']) }] });
 const release: ClientCommand = { kind: 'releaseQueues', database: 0 };
 
-test.each<[number, number, ClientCommand]>([
-  [1, 10_000, deletion],
-  [5, 10_000, deletion],
-  [6, upgradeWaitMs, release],
+test.each<[number, number, ClientCommand, unknown]>([
+  [1, 10_000, deletion, NoLeaderError],
+  [5, 10_000, deletion, NoLeaderError],
+  [6, upgradeWaitMs, release, UpgradeRequiredError],
 ])(
   'at cluster version %i, a command is refused after %i ms, and never reaches the log',
-  async (version, waitMs, command) => {
+  async (version, waitMs, command, expected) => {
     const { clock, gateway, raft } = await startKvNode({ version });
     const { lastIndex } = raft.status();
     const deadline = asMonotonicMs(clock.monotonic() + 10_000);
     const refusal = gateway.write(command, { deadline }).catch((error: unknown) => error);
     await clock.advance(waitMs + 100);
-    expect(await refusal).toBeInstanceOf(UpgradeRequiredError);
+    expect(await refusal).toBeInstanceOf(expected);
     expect(raft.status().lastIndex).toBe(lastIndex);
   },
 );
