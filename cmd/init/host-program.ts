@@ -221,8 +221,10 @@ case $step in
     else echo other; fi ;;
   (check-release | restart)
     folder=$3 version=$4
-    if ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
-      echo too-old
+    # If no leader has reported the version, a release before 0.6.0 on this host shows that the version is too low.
+    if [ $version = unknown ]; then version=$(kvorum --version 2> /dev/null | sed -n "s/^0[.]\\([1-5]\\)[.].*/\\1/p"); fi
+    if [ "\${version:-any}" != any ] && ! $folder/bin/kvorum start --name $node --max-cluster-version $version --data /var/lib/kvorum --print-config > /dev/null; then
+      echo unsupported
       exit
     fi
     prepare_task
@@ -235,6 +237,8 @@ case $step in
     activate $folder
     systemctl restart kvorum
     echo restarted ;;
+  (stop)
+    systemctl stop kvorum ;;
 ${restoreSteps}
   (log)
     journalctl -u kvorum -o cat -n 10 --no-pager ;;

@@ -2,6 +2,7 @@
  * The template of install.sh, which installs, upgrades and restores the nodes over SSH. Its local part may run on macOS,
  * so it uses no flag that only GNU has.
  */
+import { oldestClusterVersion } from '../../api/model/index.ts';
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -30,6 +31,8 @@ usage="usage: sh $0 ARCHIVE [NODE...]
          installs and starts the given nodes, or all; an installed host keeps its release, data and settings
        sh $0 --upgrade [--force] ARCHIVE [NODE...]
          restarts one node at a time with the archive; --force does so even if other nodes are down
+       sh $0 --upgrade --stop-all ARCHIVE [NODE...]
+         stops all nodes, and then starts them with the archive; the cluster is unavailable meanwhile
        sh $0 --restore SOURCE [--at POINT] [--identity FILE] ARCHIVE [NODE...]
          installs empty hosts with the data of a backup; also takes --cluster, --history and --expiries of kvorum backup restore
        sh $0 --certificates [NODE...]
@@ -210,13 +213,21 @@ choose_for_upgrade() {
 }
 read_state() { ask_host state "$folder" < /dev/null || fail "cannot ask systemd on $host. $advice"; }
 read_version() {
-  version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([0-9][0-9]*\\)$/\\1/p' | head -n 1)
+  version=$(kvorum status --group "$group" --output json 2> /dev/null | tr , '\\n' | sed -n 's/^"clusterVersion":\\([1-9][0-9]*\\)$/\\1/p' | head -n 1)
+  is_below_oldest=
+  [ "\${version:-0}" -ge ${oldestClusterVersion} ] || is_below_oldest=yes
+  # Nodes that start together need not work with the old release.
+  if [ -n "$stop_all" ] && [ -n "$is_below_oldest" ]; then version=any; fi
 }
 # Sets $refusal to the reason in $result, if any, why the chosen node cannot run the release.
 read_refusal() {
   case $result in
     (bad-settings) refusal="$release refuses ${config}/kvorum.yaml on $host, with the user and the environment of the unit; correct the error above, and run this script again" ;;
-    (too-old) refusal="$release does not support cluster version $version, which never decreases" ;;
+    (unsupported)
+      [ -z "$is_below_oldest" ] || fail "$node was not restarted: group $group is below cluster version ${oldestClusterVersion}, so its nodes cannot work with nodes of $release. Either stop all nodes first, which pauses the cluster:
+  sh $0 --upgrade --stop-all $archive
+Or first finish a rolling upgrade to release 0.6.0, without a max-cluster-version"
+      refusal="$release does not support cluster version $version, which never decreases" ;;
     (*) refusal= ;;
   esac
 }
@@ -224,7 +235,7 @@ restart_node() {
   read_version
   [ -n "$version" ] || echo "$node: no leader responds, so it is not checked that $release supports the cluster version"
   echo "$node: restarting with $folder on $host"
-  ask_host restart "$folder" "\${version:-1}" < /dev/null || fail "$node did not restart on $host. $advice"
+  ask_host restart "$folder" "\${version:-unknown}" < /dev/null || fail "$node did not restart on $host. $advice"
   read_refusal
   [ -z "$refusal" ] || fail "$node was not restarted: $refusal"
 }
@@ -306,26 +317,45 @@ check_everywhere() {
   for each in $nodes; do
     choose_unpacked "$each"
     read_version
-    ask_host check-release "$folder" "\${version:-1}" < /dev/null || fail "no node was restarted; correct the error above on $host, and run this script again"
+    ask_host check-release "$folder" "\${version:-unknown}" < /dev/null || fail "no node was restarted; correct the error above on $host, and run this script again"
     read_refusal
     refusals="$refusals\${refusal:+
   $node: $refusal}"
   done
   [ -z "$refusals" ] || fail "no node was restarted:$refusals"
 }
+# Starts the nodes of all groups together, because a node of the new release refuses its old peers.
+upgrade_stopped() {
+  stopped=
+  for each in $nodes; do
+    choose_unpacked "$each"
+    advice="Correct the cause, and run this script again"
+    read_state
+    if [ "$result" = current ]; then continue; fi
+    echo "$node: stopping on $host"
+    on_host stop < /dev/null || fail "$node did not stop on $host. $advice"
+    stopped="$stopped $node"
+  done
+  for each in $stopped; do choose_unpacked "$each"; restart_node; done
+  for each in $nodes; do choose_unpacked "$each"; await_upgraded; done
+}
 upgrade_cluster() {
   for each in $nodes; do choose "$each"; refuse_open_port; done
-  # Nodes that are down may come back, but a wrong token stays wrong.
-  read_status || [ $? = ${exitCodes.unavailable} ] || fail "kvorum status failed, so nothing was changed: $report"
+  # Nodes that are down may come back, and old nodes may not understand the command. A wrong token stays wrong.
+  read_status || case $stop_all:$? in
+    (*:${exitCodes.unavailable} | yes:[!${exitCodes.notAllowed}]) ;;
+    (*) fail "kvorum status failed, so nothing was changed: $report" ;;
+  esac
   unpack_everywhere
   check_everywhere
-  for next_group in $groups; do upgrade_group "$next_group"; done
+  if [ -n "$stop_all" ]; then upgrade_stopped
+  else for next_group in $groups; do upgrade_group "$next_group"; done; fi
   echo "These nodes run $release:" $nodes
 }
 
 ${restoreFunctions}
 
-mode=install force= archive= nodes= installed= result= source= identities= restore_options=
+mode=install force= stop_all= archive= nodes= installed= result= source= identities= restore_options=
 while [ $# -gt 0 ]; do
   case $mode:$1 in
     (*:--help | *:-h) echo "$usage"; exit ;;
@@ -333,6 +363,7 @@ while [ $# -gt 0 ]; do
     (install:--restore) mode=restore; add_restore_option "$@"; shift ;;
     (*:--at | *:--identity | *:--cluster | *:--history | *:--expiries) add_restore_option "$@"; shift ;;
     (*:--force) force=yes ;;
+    (*:--stop-all) stop_all=yes ;;
     (*:--*) fail "unexpected option $1
 $usage" ;;
     (certificates:*) nodes="$nodes $1" ;;
@@ -340,7 +371,7 @@ $usage" ;;
   esac
   shift
 done
-[ -z "$force" ] || [ $mode = upgrade ] || fail "--force requires --upgrade"
+[ -z "$force$stop_all" ] || [ $mode = upgrade ] || fail "--force and --stop-all require --upgrade"
 [ -z "$identities$restore_options" ] || [ $mode = restore ] || fail "these options require --restore
 $usage"
 if [ $mode != certificates ]; then

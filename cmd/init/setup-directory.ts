@@ -146,7 +146,6 @@ export function inventoryFiles({ nodes, extraNames }: Inventory): Files {
   const further = nodes.flatMap(({ name, group }) =>
     group === undefined ? [] : `${name}=${group}`,
   );
-  // Not part of `nodes`, where release 0.4.0 would refuse them.
   const logins = nodes.flatMap(({ host, user }) => (user === undefined ? [] : `${user}@${host}`));
   const content = {
     nodes: nodes.map(({ name, host }) => `${name}=${host}`),

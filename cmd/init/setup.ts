@@ -1,7 +1,6 @@
 /** Actions of `kvorum init` and `cert`. Each validates its input, writes files, and returns the next steps. */
 import { X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import { shellWord } from '../../base/format.ts';
 import { generateToken } from '../access-token.ts';
 import type { RandomBytes } from '../access-token.ts';
 import { UsageError } from '../common/errors.ts';
@@ -180,7 +179,8 @@ export async function renewCertificates(request: SetupRequest): Promise<string> 
   return `Issued new keys and certificates, valid until ${await firstExpiry(directory, nodes)}.
 Copy them; a running node loads them within seconds:
 
-${await copyCommands(directory)}`;
+  ${installCommand(directory.path, '--certificates')}
+`;
 }
 
 /** Creates a new CA. The old CA's key is not required, because it may be lost. */
@@ -226,16 +226,8 @@ export async function dropOldCa(request: SetupRequest): Promise<string> {
   return `${join(request.dir, 'ca.pem')} holds only the current CA. Give it to every client once kvorum status reaches all nodes with it.
 This gives it to the hosts:
 
-${await copyCommands(directory)}`;
-}
-
-/** The script of release 0.4.0 cannot copy certificates. It may have been edited, so it is not replaced unasked. */
-async function copyCommands(directory: SetupDirectory): Promise<string> {
-  const script = directory.has('install.sh') ? await directory.read('install.sh') : '';
-  const refresh = script.includes('--certificates')
-    ? ''
-    : `  kvorum init --refresh --dir=${shellWord(directory.path)}\n`;
-  return `${refresh}  ${installCommand(directory.path, '--certificates')}\n`;
+  ${installCommand(directory.path, '--certificates')}
+`;
 }
 
 function scripts(dir: string, nodes: readonly NodeHost[]): Files {

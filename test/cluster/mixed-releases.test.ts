@@ -1,5 +1,5 @@
 // Runs early: it takes minutes.
-/** With one group on this build and the other on a release, every command works or is refused, and both backups restore. */
+/** With one group on this build and the other on 0.6.0, every command works, and both backups restore. */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,10 +12,9 @@ import { openKv as openWebKv } from '../../client/web.ts';
 import { runProgram } from '../../cmd/program.ts';
 import { declareCommands, descendantsOf, nameOf } from '../cmd/command-tree.ts';
 import { FakeIo } from '../cmd/fake-io.ts';
-import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
+import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
-import { verifyChat } from '../support/cluster/released-order.ts';
 
 const groups = ['g1', 'g2'];
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
@@ -49,23 +48,23 @@ const script = `
   token revoke $ID --yes
   token list
   token reset-admin --peer $PEER --data $DATA --dry-run
-  signing-key create --db $DB ? UPGRADE_REQUIRED
-  signing-key add $DIR/key.json --id k --db $DB ? UPGRADE_REQUIRED
-  signing-key list --db $DB ? UPGRADE_REQUIRED
-  signing-key remove k --db $DB --yes ? UPGRADE_REQUIRED
-  issuer set id-$DB --audience app --read users/$sub --keys $DIR/key.json --db $DB ? UPGRADE_REQUIRED
-  issuer list --db $DB ? UPGRADE_REQUIRED
-  issuer remove id-$DB --db $DB --yes ? UPGRADE_REQUIRED
+  signing-key create --db $DB
+  signing-key add $DIR/key.json --id k --db $DB
+  signing-key list --db $DB
+  signing-key remove k --db $DB --yes
+  issuer set id-$DB --audience app --read users/$sub --keys $DIR/key.json --db $DB
+  issuer list --db $DB
+  issuer remove id-$DB --db $DB --yes
   export $DIR/$DB.ndjson --db $GROUP-data --prefix users/
-  import $DIR/$DB.ndjson --db $DB ? UPGRADE_REQUIRED
+  import $DIR/$DB.ndjson --db $DB
   index create plain --on users/ --field email --db $DB
-  index create live --on users/ --field email --depth 1 --db $DB ? UPGRADE_REQUIRED
-  index create led --on users/ --field email --leading-parts 1 --db $DB ? UPGRADE_REQUIRED
+  index create live --on users/ --field email --depth 1 --db $DB
+  index create led --on users/ --field email --leading-parts 1 --db $DB
   index list --db $DB
   index verify --db $DB
   index drop plain --db $DB --yes
   queue send 1 --db $DB
-  queue send 2 --ordering-key a --db $DB ? UPGRADE_REQUIRED
+  queue send 2 --ordering-key a --db $DB
   queue peek --db $DB
   queue cancel $ID --db $DB
   queue stats --db $DB
@@ -79,13 +78,13 @@ const script = `
   queue schedule list --db $DB
   queue schedule delete yearly --db $DB
   backup save $DIR/$DB.kvbackup --db $GROUP-data
-  backup restore $DIR/$DB.kvbackup --as $DB-copy ? UPGRADE_REQUIRED
-  backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept ? UPGRADE_REQUIRED
-  backup restore $DIR/$DB.kvbackup --db $GROUP-data --replace $DB ? UPGRADE_REQUIRED
-  db create $DB-plain --group $OTHER
-  import $DIR/$GROUP-plain.ndjson --db $DB-plain
-  db move $DB-plain --to $GROUP
-  db replace $DB --with $DB-plain --keep-as $DB-last --yes
+  backup restore $DIR/$DB.kvbackup --as $DB-copy
+  backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept
+  backup restore $DIR/$DB.kvbackup --db $GROUP-data --replace $DB
+  db create $DB-other --group $OTHER
+  import $DIR/$DB.ndjson --db $DB-other
+  db move $DB-other --to $GROUP
+  db replace $DB --with $DB-other --keep-as $DB-last --yes
   db drop $DB-last --yes
   backup start $DIR/backups
   backup list $DIR/backups`;
@@ -101,7 +100,7 @@ const membership = `
   cluster remove n2 --group $GROUP --yes`;
 
 const ending = `
-  backup stop --wait $WAIT
+  backup stop --wait 30s
   backup verify $DIR/backups --replay`;
 
 const linesOf = (text) => text.trim().split(/\n\s*/);
@@ -135,39 +134,25 @@ async function run(node, text, variables = {}) {
 const open = (node, database) =>
   openKv({ endpoints: [node.endpoint], database, timeoutMs: 30_000 });
 
-async function fill(cluster, group, version) {
+async function fill(cluster, group) {
   const { token } = await cluster.createDatabase(`${group}-data`, group);
   await using kv = await open(cluster.node(group), `${group}-data`);
-  const selection = version >= 4 && { where: { deletedAt: null } };
   await kv.createIndex('by_email', {
     on: ['users'],
     fields: ['email'],
     unique: true,
-    ...selection,
+    where: { deletedAt: null },
   });
   for (const n of [1, 2, 3]) {
     await kv.set(['users', n], { email: `${n}@${group}.example` }, { expireIn: 3_600_000 });
-    await kv.enqueue(n, version >= 4 ? { orderingKey: 'order' } : {});
+    await kv.enqueue(n, { orderingKey: 'order' });
   }
   expect(await post(cluster.node(group), token, 'increment/visits')).toBeUndefined();
   return token;
 }
 
-/** Writes the users without their index, which a group of an older release may be unable to take. */
-function writePlainExport(directory, group) {
-  const lines = [1, 2, 3].map((n) => {
-    const key = [
-      { type: 'string', value: 'users' },
-      { type: 'number', value: n },
-    ];
-    const email = { type: 'string', value: `${n}@${group}.example` };
-    return `${JSON.stringify({ key, value: { type: 'object', value: { email } } })}\n`;
-  });
-  writeFileSync(join(directory, `${group}-plain.ndjson`), lines.join(''));
-}
-
 /** Returns the error, if any. Each request stores its result. */
-async function post(node, token, path, body?) {
+async function post(node, token, path) {
   const headers = {
     authorization: `Bearer ${token}`,
     'idempotency-key': randomBytes(8).toString('hex'),
@@ -175,9 +160,23 @@ async function post(node, token, path, body?) {
   const response = await fetch(`${node.httpUrl}/v2/json/${path}`, {
     method: 'POST',
     headers,
-    body: JSON.stringify(body),
   });
   return (await response.json()).error;
+}
+
+/** Sends commits on one key at once, expects them in that order, and deletes what they wrote. */
+async function verifyChat(kv) {
+  const last = ['chat', 'last'];
+  const send = (at) => kv.atomic().set(['chat', at], at).set(last, at);
+  const results = await Promise.all([
+    ...[0, 1, 2].map((at) => send(at).commit()),
+    send(3).check({ key: last, versionstamp: null }).commit(),
+    ...[4, 5].map((at) => send(at).commit()),
+  ]);
+  expect(results.map(({ ok }) => ok)).toEqual([true, true, true, false, true, true]);
+  const stamps = results.flatMap((result) => (result.ok ? [result.versionstamp] : []));
+  expect([...new Set(stamps)].toSorted()).toEqual(stamps);
+  await Promise.all([0, 1, 2, 4, 5, 'last'].map((part) => kv.delete(['chat', part])));
 }
 
 async function countTwice(tx) {
@@ -203,37 +202,15 @@ async function awaitVersion(cluster, group, version) {
   );
 }
 
-async function restart(cluster, group, program?) {
+async function restart(cluster, group) {
   await cluster.kill(group);
-  cluster.node(group).start([], { program });
+  cluster.node(group).start();
   await cluster.group(group).waitForLeader(90_000);
   await cluster.waitUntilActive();
 }
 
-/** Release 0.4.0 puts an index of version 4 into the log of g1, whose backup must still replay. This build refuses the index. */
-async function restoreTooEarly(cluster, program, DIR) {
-  const node = cluster.node('g2');
-  await run(node, 'backup save $DIR/early.kvbackup --db g2-data', { DIR });
-  const restore = async () => {
-    const args = [
-      'backup',
-      'restore',
-      join(DIR, 'early.kvbackup'),
-      '--as=early',
-      `--endpoint=${node.endpoint}`,
-    ];
-    const command = new TestProcess(args, { program });
-    await command.exited;
-    return command.output;
-  };
-  const early = await restore();
-  expect(early).toContain('Indexes must be loaded in step 1');
-  await restart(cluster, 'g2');
-  expect(await restore()).toContain('group g1 is at version 3');
-}
-
 /** Restores each group from its continuous backup, and compares every database. */
-async function checkBackups(cluster, DIR, olderVersion) {
+async function checkBackups(cluster, DIR) {
   const databases = await cluster.client().catalog.databases();
   for (const group of groups) {
     const { endpoint } = cluster.node(group);
@@ -247,8 +224,7 @@ async function checkBackups(cluster, DIR, olderVersion) {
         undefined,
     );
   }
-  // A node before release 0.6.0 cannot tell what it has shipped, so a stop that waits is refused.
-  await run(cluster.node('g2'), ending, { DIR, WAIT: olderVersion >= 6 ? '30s' : '0' });
+  await run(cluster.node('g2'), ending, { DIR });
   for (const group of groups) {
     await using restored = await TestCluster.prepare(1);
     const node = restored.node('n1');
@@ -280,44 +256,29 @@ test('the scripts have every administrative command', () => {
 });
 
 test.for([
-  { release: '0.6.0', older: 'g1', versions: { g1: 6, g2: 6 } },
-  { release: '0.6.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 6 } },
-  { release: '0.5.0', older: 'g1', versions: { g1: 5, g2: 5 } },
-  { release: '0.5.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 5 } },
-  { release: '0.4.0', older: 'g1', versions: { g1: 4, g2: 4 } },
-  { release: '0.4.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 4 } },
-  { release: '0.3.0', older: 'g2', versions: { g1: latestClusterVersion, g2: 3 } },
-  // Release 0.4.0 has raised g2 above g1 on the way.
-  { release: '0.3.0', older: 'g1', versions: { g1: 3, g2: 4 } },
-])('$older runs $release', { timeout: 600_000 }, async ({ release, older, versions }) => {
-  const { program } = await loadReleasedBuild(release);
+  { older: 'g1', versions: { g1: 6, g2: 6 } },
+  { older: 'g2', versions: { g1: latestClusterVersion, g2: 6 } },
+])('$older runs 0.6.0', { timeout: 600_000 }, async ({ older, versions }) => {
+  const { program } = await loadReleasedBuild('0.6.0');
   await using cluster = await GroupCluster.start(2, { program });
   const newer = groups.find((group) => group !== older);
   const DIR = cluster.group('g1').directory;
   writeFileSync(join(DIR, 'key.json'), publicKey);
   await run(cluster.node('g1'), 'backup start $DIR/backups', { DIR });
-  const between =
-    versions.g2 > versions.g1 ? (await loadReleasedBuild('0.4.0')).program : undefined;
-  await restart(cluster, newer, between);
+  await restart(cluster, newer);
   const [tokens, contents] = [{}, {}];
   for (const group of groups) {
     await awaitVersion(cluster, group, versions[group]);
-    tokens[group] = await fill(cluster, group, versions[group]);
-    writePlainExport(DIR, group);
+    tokens[group] = await fill(cluster, group);
     contents[group] = await contentOf(cluster.node(group), `${group}-data`);
   }
-  if (between !== undefined) await restoreTooEarly(cluster, between, DIR);
 
-  for (const entry of versions[older] >= 4 ? groups : []) {
-    const connect = () => open(cluster.node(entry), `${older}-data`);
-    // Each client learns from its first refusal to do without views and count checks.
-    await using reporter = await connect();
-    await using counter = await connect();
-    expect(await reporter.transaction(countTwice, { readOnly: true })).toEqual([3, 3]);
-    expect(await counter.transaction((tx) => countTwice(tx.delete(['absent'])))).toEqual([3, 3]);
+  for (const entry of groups) {
+    await using kv = await open(cluster.node(entry), `${older}-data`);
+    expect(await kv.transaction(countTwice, { readOnly: true })).toEqual([3, 3]);
+    expect(await kv.transaction((tx) => countTwice(tx.delete(['absent'])))).toEqual([3, 3]);
   }
 
-  // Commits that would travel together must reach the older group one by one, also through a newer node.
   for (const entry of groups) {
     for (const token of Object.values(tokens)) {
       const options = { endpoints: [cluster.node(entry).httpUrl], token, timeoutMs: 30_000 };
@@ -326,22 +287,6 @@ test.for([
       await using kv = await openKv({ ...options, endpoints: [cluster.node(entry).endpoint] });
       await verifyChat(kv);
     }
-  }
-
-  const requests = [
-    [5, 'increment/visits?max=1'],
-    [5, 'atomic', { countChecks: [{ prefix: 'seats', count: 0 }] }],
-    [4, 'atomic', { rangeChecks: [{ prefix: 'seats', entries: [] }] }],
-    [4, 'atomic', { enqueues: [{ value: 1, orderingKey: 'a' }] }],
-  ].filter(([version]) => version > versions[older]);
-  for (const [, path, body] of requests) {
-    expect(await post(cluster.node(newer), tokens[older], path, body)).toMatchObject({
-      code: 'UPGRADE_REQUIRED',
-      message: expect.stringContaining(`group ${older}`),
-    });
-    expect(await post(cluster.node(older), tokens[newer], path, body)).toMatchObject({
-      code: 'INVALID_REQUEST',
-    });
   }
 
   for (const [GROUP, OTHER] of [groups, groups.toReversed()]) {
@@ -358,10 +303,8 @@ test.for([
     for (const entry of groups) {
       const DB = `${GROUP}-via-${entry}`;
       await run(cluster.node(entry), script, { ...variables, DB });
-      // The database keeps the index that the import gave it. An older release may have refused the index.
-      const count = versions[older] >= 6 ? Infinity : 3;
-      expect((await contentOf(cluster.node(entry), DB)).entries.slice(0, count)).toEqual(
-        contents[GROUP].entries.filter(([[first]]) => first !== 'visits').slice(0, count),
+      expect((await contentOf(cluster.node(entry), DB)).entries).toEqual(
+        contents[GROUP].entries.filter(([[first]]) => first !== 'visits'),
       );
     }
   }
@@ -370,7 +313,7 @@ test.for([
     expect(await contentOf(cluster.node(group), `${group}-data`)).toEqual(contents[group]);
     await awaitVersion(cluster, group, versions[group]);
   }
-  await checkBackups(cluster, DIR, versions[older]);
+  await checkBackups(cluster, DIR);
   expect(cluster.logs()).not.toMatch(/damaged|fatal/);
   await restart(cluster, older);
   for (const group of groups) await awaitVersion(cluster, group, latestClusterVersion);

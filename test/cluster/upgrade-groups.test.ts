@@ -1,20 +1,24 @@
-/** Groups of the releases that have them are upgraded one after another. */
+/** Groups of 0.6.0 are upgraded one after another. */
 import { cpSync, rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { latestClusterVersion } from '../../api/model/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { ClusterClient } from '../../client/core/index.ts';
 import { openKv } from '../../client/index.ts';
-import { openKv as openWebKv } from '../../client/web.ts';
 import { TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
 
-async function upgrade(cluster, group, version = latestClusterVersion) {
+async function upgrade(cluster, group, version?) {
   await cluster.kill(group);
   await cluster.restart(group);
+  await awaitVersion(cluster, group, version);
+}
+
+async function awaitVersion(cluster, group, version = latestClusterVersion) {
   await waitFor(
     `cluster version ${version}`,
     async () =>
@@ -27,7 +31,7 @@ test(
   'groups of two releases work together, and an old copy of the first loses no database',
   { timeout: 300_000 },
   async () => {
-    const { program } = await loadReleasedBuild('0.3.0');
+    const { program } = await loadReleasedBuild('0.6.0');
     await using cluster = await GroupCluster.start(3, { program });
     const first = cluster.node('g1');
     const open = (database) => openKv({ endpoints: [first.endpoint], database, timeoutMs: 30_000 });
@@ -37,20 +41,14 @@ test(
       await kv.set(['name'], name);
       await cluster.move(name, to);
     };
-    const keysOf = (database, group = 'g2') => {
-      const options = { endpoints: [cluster.node(group).endpoint], database, timeoutMs: 30_000 };
+    const keysOf = (database) => {
+      const options = { endpoints: [cluster.node('g2').endpoint], database, timeoutMs: 30_000 };
       const client = new ClusterClient(options, { clock: new SystemClock() });
       onTestFinished(() => client.close());
       return client.signingKeys;
     };
-    await upgrade(cluster, 'g2', 3);
+    await upgrade(cluster, 'g2', 6);
     await create('early', 'g3', 'g2');
-    await expect(keysOf('default', 'g1').list()).rejects.toMatchObject({
-      code: 'UPGRADE_REQUIRED',
-    });
-    await expect(keysOf('early').add({ publicKey })).rejects.toMatchObject({
-      code: 'UPGRADE_REQUIRED',
-    });
     await cluster.kill('g1');
     cpSync(first.dataDirectory, `${first.dataDirectory}-copy`, { recursive: true });
     await upgrade(cluster, 'g1');
@@ -83,45 +81,55 @@ test(
   },
 );
 
-test.for(['0.3.0', '0.4.0'])(
-  'a group of %s relays bounds, refuses them as the owner, and reads their stored results',
-  { timeout: 300_000 },
-  async (version) => {
-    const { program } = await loadReleasedBuild(version);
-    await using cluster = await GroupCluster.start(2, { program });
-    await upgrade(cluster, 'g1');
-    const { token } = await cluster.createDatabase('shop', 'g1');
-    const increment = async (query, idempotencyKey) => {
-      const response = await fetch(
-        `${cluster.node('g1').httpUrl}/v2/json/increment/seats${query}`,
-        {
-          method: 'POST',
-          headers: { authorization: `Bearer ${token}`, 'idempotency-key': idempotencyKey },
-        },
-      );
-      return (await response.json()).error;
-    };
-    await using web = await openWebKv({
-      endpoints: [cluster.node('g2').httpUrl],
-      token,
-      timeoutMs: 30_000,
+test.for([
+  ['g1', 'g2'],
+  ['g2', 'g1'],
+])(
+  'two groups are upgraded node by node, %s first, and no write of an old client fails',
+  { timeout: 600_000 },
+  async (order) => {
+    const { program, client } = await loadReleasedBuild('0.6.0');
+    await using cluster = await GroupCluster.start(2, { program, nodes: 3 });
+    for (const group of order) await cluster.createDatabase(`of-${group}`, group);
+    const failures = [];
+    const stopping = new AbortController();
+    const writers = order.map(async (group) => {
+      const endpoints = cluster.group('g1').nodes.map(({ endpoint }) => endpoint);
+      await using kv = await client.openKv({
+        endpoints,
+        database: `of-${group}`,
+        timeoutMs: 30_000,
+      });
+      let writes = 0;
+      for (; !stopping.signal.aborted; await pause(10))
+        await kv.increment(['count']).then(
+          () => (writes += 1),
+          (error) => failures.push(error),
+        );
+      return [(await kv.get(['count'])).value - writes, writes > 0];
     });
-    expect(await web.increment(['seats'], 1, { max: 1 })).toMatchObject({ value: 1 });
-    expect(await web.increment(['seats'], 1, { max: 1 })).toBeNull();
-    expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
-
-    await cluster.move('shop', 'g2');
-    await expect(web.increment(['seats'], 1, { max: 1 })).rejects.toMatchObject({
-      code: 'UPGRADE_REQUIRED',
-    });
-    expect(await increment('?max=1', 'second')).toMatchObject({
-      code: 'UPGRADE_REQUIRED',
-      message: expect.stringContaining('group g2'),
-    });
-    expect(await increment('', 'first')).toMatchObject({ code: 'IDEMPOTENCY_KEY_REUSED' });
-
-    await upgrade(cluster, 'g2');
-    expect(await web.increment(['seats'], -1, { min: 0 })).toMatchObject({ value: 0 });
-    expect(await increment('?max=1', 'first')).toMatchObject({ outOfBounds: [0] });
+    try {
+      for (const group of order) {
+        for (const node of cluster.group(group).nodes) {
+          node.process.signal('SIGTERM');
+          await node.process.exited;
+          await cluster.restart(group);
+          await cluster.group(group).waitForCatchUp(node);
+        }
+        // Each database moves while the groups run different releases, and again afterwards.
+        for (const name of order)
+          await cluster.move(
+            `of-${name}`,
+            order.find((other) => other !== name),
+          );
+        for (const name of order) await cluster.move(`of-${name}`, name);
+      }
+      for (const group of order) await awaitVersion(cluster, group);
+    } finally {
+      stopping.abort();
+      await Promise.allSettled(writers);
+    }
+    expect(failures).toEqual([]);
+    expect(await Promise.all(writers)).toEqual(order.map(() => [0, true]));
   },
 );

@@ -1,4 +1,4 @@
-/** A cluster of each release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
+/** A cluster of the last release, with every kind of data, is upgraded node by node under load, as docs/operations/upgrade.md describes. */
 /* oxlint-disable vitest/no-standalone-expect -- the methods run inside a test. */
 // Runs early: it takes minutes, and other files run alongside.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,18 +12,11 @@ import { openKv } from '../../client/index.ts';
 import type { Kv } from '../../client/index.ts';
 import { AdminClient } from '../../client/core/admin/admin-client.ts';
 import { latestClusterVersion } from '../../api/model/index.ts';
-import {
-  program as checkout,
-  TestCluster,
-  TestProcess,
-  waitFor,
-} from '../support/cluster/cluster-process.ts';
+import { TestCluster, TestProcess, waitFor } from '../support/cluster/cluster-process.ts';
 import type { TestNode } from '../support/cluster/cluster-process.ts';
 import { systemClock as clock } from '../support/rpc/peer-nodes.ts';
 import { findOtherNode } from '../support/runtimes.ts';
 import { loadReleasedBuild } from '../support/cluster/released-build.ts';
-import { verifyBounds } from '../support/cluster/released-limiter.ts';
-import { verifyOrder } from '../support/cluster/released-order.ts';
 import { adminToken, ReleasedData } from '../support/cluster/released-data.ts';
 import type { NodeStatus } from '../../api/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
@@ -32,24 +25,11 @@ const stepMs = 60_000;
 /** A long election timeout keeps the leader where the test has put it. */
 const nodeOptions = ['--compact-after', '300', '--election-timeout', '2s'];
 
-/** `refusal` is what the release says about an upgraded directory. */
-const releases = [
-  {
-    version: '0.1.0',
-    supported: 1,
-    refusal: /has format version \d+, this version of Kvorum knows/,
-  },
-  { version: '0.2.0', supported: 2, refusal: /this build of Kvorum supports at most 2/ },
-  { version: '0.3.0', supported: 3, refusal: /this build of Kvorum supports at most 3/ },
-  { version: '0.4.0', supported: 4, refusal: /this build of Kvorum supports at most 4/ },
-  { version: '0.5.0', supported: 5, refusal: /this build of Kvorum supports at most 5/ },
-  { version: '0.6.0', supported: 6, refusal: /this build of Kvorum supports at most 6/ },
-] as const;
+const version = '0.6.0';
+const supported = 6;
 
 // A build blocks the process, so none may run beside a test.
-beforeAll(async () => {
-  for (const { version } of releases) await loadReleasedBuild(version);
-}, 600_000);
+beforeAll(async () => void (await loadReleasedBuild(version)), 600_000);
 
 /** What an operator does to the cluster. */
 class Operator {
@@ -138,13 +118,9 @@ class Operator {
     expect(await waitFor('a comparison of hashes', compare, stepMs, 100)).toMatchObject({
       passed: true,
     });
-    const versions = (await this.statuses()).map((status) => status.clusterVersion ?? 1);
+    const versions = (await this.statuses()).map((status) => status.clusterVersion);
     expect(versions).toEqual(this.#nodes.map(() => clusterVersion));
   }
-}
-
-function isMigrated({ process }: TestNode): boolean {
-  return process.output.includes('every stored record has a checksum now');
 }
 
 /** Each commit adds a key and counts itself. No commit may fail: a rolling upgrade has no downtime. */
@@ -179,19 +155,6 @@ function startLoad(kvs: readonly Kv[]) {
   return { stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
 
-test.for(['0.4.0', '0.5.0', '0.6.0'] as const)(
-  'an embedded database of %s takes bounds in its first write',
-  async (version, { onTestFinished }) => {
-    const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
-    const old = await (await loadReleasedBuild(version)).client.openKv(directory);
-    await old.increment(['seats']);
-    await old[Symbol.asyncDispose]();
-    await using kv = await openKv(directory);
-    expect(await kv.increment(['seats'], 1, { max: 1 })).toBeNull();
-  },
-);
-
 // The release's code stored a backup of its node again, in small sections and pieces. The files are never regenerated.
 test('a backup of 0.5.0 in pieces is restored', async ({ onTestFinished }) => {
   const directory = mkdtempSync(join(tmpdir(), 'kvorum-upgrade-'));
@@ -216,11 +179,10 @@ test('a backup of 0.5.0 in pieces is restored', async ({ onTestFinished }) => {
   }
 });
 
-// They mostly wait for timers, so they run side by side.
-test.concurrent.for(releases)(
-  'a rolling upgrade from $version keeps all data and every acknowledged write',
+test(
+  'a rolling upgrade keeps all data and every acknowledged write',
   { timeout: 900_000 },
-  async ({ version, supported, refusal }, { onTestFailed, onTestFinished }) => {
+  async ({ onTestFailed, onTestFinished }) => {
     const release = await loadReleasedBuild(version);
     const cluster = await TestCluster.prepare(3, { nodeOptions });
     onTestFinished(async () => await cluster.close());
@@ -231,12 +193,9 @@ test.concurrent.for(releases)(
     const nodes = [n1, n2, n3];
     const endpoints = nodes.map(({ endpoint }) => endpoint);
     const released = release.program;
-    // The last release is upgraded to the archive, and so to another Node.js as well.
-    const current =
-      version === releases.at(-1)?.version
-        ? join(await unpackArchive(cluster.directory), 'bin/kvorum')
-        : checkout;
-    const runtime = current === checkout ? undefined : findOtherNode();
+    // The upgrade is to the archive, and so to another Node.js as well.
+    const current = join(await unpackArchive(cluster.directory), 'bin/kvorum');
+    const runtime = findOtherNode();
     for (const node of nodes) node.start([], { program: released, runtime });
     await cluster.waitForLeader(stepMs);
     for (const node of nodes) await cluster.waitForCatchUp(node);
@@ -246,11 +205,6 @@ test.concurrent.for(releases)(
     await using kv = await data.open();
     await using newKv = await openKv({ endpoints, token: adminToken, timeoutMs: 30_000 });
     await using load = startLoad([kv, newKv]);
-    const verifyClients = async (node: TestNode, clusterVersion: number): Promise<void> => {
-      await verifyBounds(release, node, clusterVersion);
-      await verifyOrder(release, node, clusterVersion);
-    };
-    await verifyClients(n1, supported);
 
     // A snapshot from the release to the new build.
     await operator.lead(n1);
@@ -258,7 +212,6 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n2, current);
     await operator.expectSameState(supported);
-    await verifyClients(n2, supported);
 
     // Under a new leader, a node goes back: on the state that the new build wrote, and then with a snapshot from the new build.
     await operator.lead(n2);
@@ -268,7 +221,6 @@ test.concurrent.for(releases)(
     await data.verify(n3.endpoint);
     await operator.restart(n3, current);
     await operator.expectSameState(supported);
-    for (const node of [n1, n2]) await verifyClients(node, supported);
 
     // The last node is upgraded while it leads.
     await operator.lead(n1);
@@ -277,21 +229,14 @@ test.concurrent.for(releases)(
     await operator.until('the latest cluster version', (all) =>
       all.every(({ clusterVersion }) => clusterVersion === latestClusterVersion),
     );
-    if (supported === 1)
-      await waitFor(
-        'the migration',
-        () => nodes.every((node) => isMigrated(node)) || undefined,
-        stepMs,
-      );
     await operator.expectSameState(latestClusterVersion);
-    await verifyClients(n1, latestClusterVersion);
 
     // Now the release refuses a data directory, and leaves it usable.
     await operator.stop(n3);
     const refused = n3.start([], { program: released });
     await waitFor('the release to exit', () => !refused.isRunning || undefined, stepMs);
     expect(await refused.exited).toEqual({ code: 9, signal: null });
-    expect(refused.output).toMatch(refusal);
+    expect(refused.output).toContain(`this build of Kvorum supports at most ${supported}`);
     await operator.start(n3, current);
     const n4 = await cluster.prepareJoining('n4', n1, nodeOptions);
     n4.start([], { program: released });
@@ -345,5 +290,32 @@ test.concurrent.for(releases)(
     expect(await cli('token list')).toContain('the-read-only-token');
     expect(await cli('queue peek')).toContain('delayed');
     await cli('cluster transfer-leader n1');
+  },
+);
+
+test.for(['n1', 'n2'])(
+  'nodes of both releases form and join a cluster, with %s alone on the old one',
+  async (older) => {
+    const { program } = await loadReleasedBuild(version);
+    await using cluster = await TestCluster.prepare(3);
+    for (const node of cluster.nodes) node.start([], node.name === older ? { program } : {});
+    // Each write may arrive before the first leader has raised the version.
+    await Promise.all(
+      cluster.nodes.map(async ({ name, endpoint }) => {
+        await using kv = await openKv({ endpoints: [endpoint], timeoutMs: stepMs });
+        await kv.set([name], true);
+      }),
+    );
+    using operator = new Operator(cluster.nodes);
+    for (const [name, leader] of [
+      ['n4', older],
+      ['n5', 'n3'],
+    ]) {
+      await operator.lead(cluster.node(leader));
+      const joiner = await cluster.prepareJoining(name, cluster.node(leader), ['--learner']);
+      joiner.start([], leader === older ? {} : { program });
+      await cluster.waitForCatchUp(joiner);
+    }
+    await operator.expectSameState(supported);
   },
 );

@@ -18,7 +18,10 @@ import { findBlocks, readSections } from '../support/manual.ts';
 import { Hosts, install, s3Endpoint } from './hosts.ts';
 
 const page = readFileSync(join(root, 'docs/operations/upgrade.md'), 'utf8');
-const [prepare = '', changeUsers = '', upgrade = '', ...others] = findBlocks(page, 'sh hosts');
+const [prepare = '', changeUsers = '', upgrade = '', stopAll = '', ...others] = findBlocks(
+  page,
+  'sh hosts',
+);
 const unit = '/etc/systemd/system/kvorum.service';
 const run = promisify(execFile);
 
@@ -242,6 +245,16 @@ test('an archive of the same name stops at its first node if it is broken, and t
   await hosts.must(`${install} --upgrade ${release}.tar.gz n2`);
   expect(await readHosts()).toEqual([before[0], expect.stringContaining(own), before[2]]);
   expect(await hosts.must('kvorum status')).toContain('healthy');
+});
+
+test('--stop-all stops every node before it starts one', async () => {
+  await hosts.must(`mkdir again; tar -xzf ${release}.tar.gz -C again
+    touch again/${release}/rebuilt; tar -czf again.tar.gz -C again ${release}`);
+  const output = await hosts.must(stopAll.replace(/kvorum-\S+\.tar\.gz/, 'again.tar.gz'));
+  expect(output.match(/(?<=^n\d: )(?:stopping|restarting)/gm)?.join()).toBe(
+    'stopping,stopping,stopping,restarting,restarting,restarting',
+  );
+  await hosts.waitForHealth('healthy');
 });
 
 test('after the loss of all hosts, the printed commands bring back equal data', async () => {

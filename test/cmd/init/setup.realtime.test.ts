@@ -270,8 +270,6 @@ test('--refresh rewrites the scripts and the users, and keeps everything else', 
   await expectRefused(['init', '--refresh', '--san', 'e'], 'omit --san');
   await kvorum('init', '--refresh', 'root@a', 'ada@c');
   expect(read('install.sh').match(/(?<=\) user=)\w+/g)).toEqual(['root', 'ubuntu', 'ada', 'admin']);
-  writeFileSync(join(dir, 'install.sh'), 'an older script');
-  expect((await kvorum('cert', 'renew')).output).toContain('kvorum init --refresh');
 });
 
 test('--refresh replaces the unit of every release, and keeps an edited unit', async () => {
@@ -305,6 +303,7 @@ function runInstall(
         (check*) [ -f "$1" ] || echo other > "$1"; echo installed x86_64 ;;
         (unpack*) echo /opt/new ;;
         (state*) cat "$1" ;;
+        (stop*) echo stopped > "$1" ;;
         (restart*) echo current > "$1"; echo restarted ;;
       esac`,
     sleep: `echo $(($(cat now) + 10)) > now; ${sleep}`,
@@ -443,6 +442,48 @@ test('install.sh names every host whose settings are refused, before it restarts
   const output = runInstall('--upgrade archive', { kvorum: healthy, ssh });
   expect(output).toMatch(/no node was restarted:\n {2}n1: .* refuses .*\n {2}n3: .*\n1\n$/);
   expect(output).not.toContain('restarting');
+});
+
+/** Runs the real check of the version, with an archive that supports the versions 6 and 7. */
+function versionStubs(version: number | undefined, installed: string): Record<string, string> {
+  mkdirSync(join(parent, 'bin'), { recursive: true });
+  writeFileSync(join(parent, 'bin/kvorum'), '#!/bin/sh\n[ "$5" -ge 6 ]\n', { mode: 0o755 });
+  const status = JSON.stringify({ name: 'n1', clusterVersion: version, problem: null });
+  return {
+    kvorum: `case $* in (--version) echo ${installed} ;; (*json) echo '${status}' ;; (*) ${healthy} ;; esac`,
+    ssh: `case $step in (check-release*)
+      exec sh -c "$(printf %s "$2" | sed "s|/opt/new|$PWD|; s|^PATH=.*||; s|^    prepare_task$|echo accepted; exit|")" ;;
+    esac`,
+  };
+}
+
+test.each([
+  [5, '0.6.0', true],
+  [undefined, '0.1.0', true],
+  [undefined, '0.6.0', false],
+  [7, '0.5.0', false],
+])(
+  'install.sh at cluster version %s, with %s installed, refuses to upgrade: %s',
+  async (version, installed, refuses) => {
+    await kvorum('init', 'a.invalid,b.invalid,c.invalid');
+    const output = runInstall('--upgrade archive', versionStubs(version, installed));
+    expect([
+      /below cluster version 6.*--upgrade --stop-all archive\n.*release 0.6.0.*\n1\n$/s.test(
+        output,
+      ),
+      output.includes('restarting'),
+    ]).toEqual([refuses, !refuses]);
+  },
+);
+
+test('install.sh --stop-all stops the nodes of all groups before it starts one, and only once', async () => {
+  await kvorum('init', 'a.invalid,b.invalid', '--groups=2');
+  const run = () =>
+    runInstall('--upgrade --stop-all archive', versionStubs(5, '0.5.0'))
+      .match(/^n\d: (?:stopping|restarting)|^\d$/gm)
+      ?.join(', ');
+  expect(run()).toBe('n1: stopping, n2: stopping, n1: restarting, n2: restarting, 0');
+  expect(run()).toBe('0');
 });
 
 test('install.sh changes nothing while a node admits callers without a token', async () => {

@@ -1,7 +1,7 @@
 {{/* What the containers of nodes and of read replicas share. */}}
 
 {{- define "kvorum.liveness" -}}
-# Images up to 0.3.0 open the port after the bootstrap and the replay of the log. A restart helps neither, so allow a day.
+# A restart does not help a node that starts slowly, so allow a day.
 startupProbe:
   httpGet: { scheme: HTTPS, port: http, path: /livez }
   periodSeconds: 2
