@@ -22,7 +22,7 @@ export { MemberHealer } from './admin/member-healer.ts';
 export { describeMembers, describeMembership } from './admin/member-status.ts';
 export { RecentEvents } from './admin/recent-events.ts';
 export { ReplicaChurn } from './admin/replica-churn.ts';
-export { ReplicaKeeper, requireReplicaSupport } from './admin/replica-keeper.ts';
+export { ReplicaKeeper } from './admin/replica-keeper.ts';
 export { Roster } from './admin/roster.ts';
 export { embeddedGuard } from './access/embedded-guard.ts';
 export { IssuerKeys, keysTooLarge } from './access/issuer-keys.ts';

@@ -44,9 +44,7 @@ export function decodeTopic({
   const bytes = Buffer.byteLength(orderingKey);
   requireAtMost(bytes, queueLimits.orderingKeyBytesMax, 'bytes of an ordering key');
   if (topic.endsWith(orderedSuffix)) return requireTopic(topic.slice(0, -orderedSuffix.length));
-  throw new InvalidRequestError(
-    `With an ordering_key, append "${orderedSuffix}" to the topic, so that a node of an older release cannot ignore the key.`,
-  );
+  throw new InvalidRequestError(`With an ordering_key, append "${orderedSuffix}" to the topic.`);
 }
 
 /** Returns the queue name, or throws `InvalidRequestError`. */

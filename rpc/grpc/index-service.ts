@@ -177,12 +177,12 @@ export class IndexService {
 function readDefinition({ selection, ...request }: wire.CreateIndexRequest): IndexDefinition {
   requireValid(
     selection === undefined || request.prefix.length === 0,
-    'With a selection, give the prefix only there: an older node would index all entries under the other prefix.',
+    'With a selection, give the prefix only there.',
   );
   const { leading } = selection ?? {};
   requireValid(
     leading === undefined || selection?.prefix.length === 0,
-    'With leading parts, give the prefix only there: an older node would leave the parts out.',
+    'With leading parts, give the prefix only there.',
   );
   requireValid(
     !request.fields.includes(leadingNote),

@@ -174,7 +174,7 @@ export class KvService {
   ): Promise<Uint8Array> {
     requireValid(
       request.idempotencyKey.length === 0 && request.idempotencyDeadlineMs === 0,
-      'An idempotency key needs the method AtomicOnce: in Atomic, an older node would ignore it.',
+      'An idempotency key needs the method AtomicOnce.',
     );
     return this.#commit(request, deadline, access, caller);
   }

@@ -2,9 +2,7 @@
  * `Queue.Poll` and `Queue.Receive`: a consumer that lasts for one call. Afterwards no node knows the client. Its
  * deliveries stay claimed at the leader for their lease, and a later poll may take them over, on any node.
  */
-import { asMonotonicMs } from '../../base/brand.ts';
 import type { MonotonicMs, Slot } from '../../base/brand.ts';
-import { KvorumError } from '../../base/errors.ts';
 import { Wakeup } from '../../base/waits.ts';
 import type * as wire from '../../protos/gen/queue.ts';
 import type { Gateway } from '../../service/index.ts';
@@ -15,9 +13,6 @@ import { pollWaitMsMax } from '../../api/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { requireDeliveries } from '../codec/enqueue-codec.ts';
 import type { Caller } from './routes.ts';
-
-/** How long the renewal of the leases may wait for a leader. */
-const extendMsMax = 2000;
 
 type PollCall = {
   readonly slot: Slot;
@@ -41,12 +36,9 @@ export async function poll(
   // This node may not have applied the messages that another one delivered.
   if (held.length > 0) await gateway.readBarrier({ deadline });
   const until = Math.min(deadline, clock.monotonic() + pollWaitMsMax);
-  const onEnd = (given: readonly Uint8Array[]): void => {
-    if (given.length > 0) void keepLeases(given, slot, deps);
-  };
   const options = { ...subscription, slot, held, startsInTurn: true, repeats: true };
   return {
-    messages: await consumeOnce(options, { until, caller, requireSame, giveBack, onEnd }, deps),
+    messages: await consumeOnce(options, { until, caller, requireSame, giveBack }, deps),
   };
 }
 
@@ -76,7 +68,7 @@ export async function receive(
   return { messages: messages.filter((_, position) => !lost.has(position)) };
 }
 
-/** Returns the first messages that arrive before `until`. `onEnd` gets all that the client holds, also on failure. */
+/** Returns the first messages that arrive before `until`. */
 async function consumeOnce(
   options: Subscription & {
     readonly slot: Slot;
@@ -89,12 +81,11 @@ async function consumeOnce(
     /** Replaces `until` while messages are on their way: a slow commit must not make a full queue seem empty. */
     readonly latest?: number;
     readonly giveBack?: readonly Uint8Array[];
-    readonly onEnd?: (given: readonly Uint8Array[]) => void;
   },
   deps: PollDeps,
 ): Promise<wire.IMessage[]> {
   const { clock, hub } = deps;
-  const { until, latest = until, caller, requireSame, giveBack = [], onEnd } = call;
+  const { until, latest = until, caller, requireSame, giveBack = [] } = call;
   requireServing(deps);
   requireSame();
   const wakeup = new Wakeup(clock);
@@ -121,21 +112,6 @@ async function consumeOnce(
     }
     return messages;
   } finally {
-    const { given } = consumer;
     hub.end(consumer, true);
-    onEnd?.(given);
-  }
-}
-
-/** Renews the leases. A leader older than 0.4.0 has just cut them to a few seconds. */
-async function keepLeases(
-  deliveries: readonly Uint8Array[],
-  slot: Slot,
-  { clock, hub }: PollDeps,
-): Promise<void> {
-  try {
-    await hub.extend(slot, deliveries, asMonotonicMs(clock.monotonic() + extendMsMax));
-  } catch (error) {
-    if (!(error instanceof KvorumError)) throw error;
   }
 }

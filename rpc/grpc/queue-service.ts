@@ -1,5 +1,4 @@
 /** The handlers of the Queue service. */
-import { featureVersions } from '../../api/model/index.ts';
 import { asLogIndex, isCount } from '../../base/brand.ts';
 import type { DatabaseNumber, MonotonicMs, Slot } from '../../base/brand.ts';
 import { hexOf } from '../../base/byte-arrays.ts';
@@ -426,9 +425,7 @@ export class QueueService {
       acknowledge: (acknowledge) =>
         runStep(isUnchanged, async () => {
           const settlement = { acknowledge, reject: [], errors: [] };
-          // The strong read of the first page has brought this node's version up to date.
-          const cancels = this.#deps.gateway.state.clusterVersion >= featureVersions.freedKeys;
-          const { failedAcknowledge } = await this.#settle(access, settlement, deadline, cancels);
+          const { failedAcknowledge } = await this.#settle(access, settlement, deadline, true);
           isUnchanged &&= failedAcknowledge.length === acknowledge.length;
           return failedAcknowledge;
         }),
@@ -505,9 +502,7 @@ export class QueueService {
     cancels = false,
   ): Promise<wire.Settled> {
     const { database } = access;
-    const { gateway, sizeOfRejection } = this.#deps;
-    const hasErrors =
-      errors.length > 0 && gateway.state.clusterVersion >= featureVersions.queueErrors;
+    const { sizeOfRejection } = this.#deps;
     const rejected = reject.map((bytes) => decodeDelivery(this.#deps.slots().of(database), bytes));
     const failedAcknowledge: number[] = [];
     const failedReject: number[] = [];
@@ -525,7 +520,7 @@ export class QueueService {
             rejected,
             firstRejected,
             sizeOfRejection,
-            hasErrors ? queueLimits.errorBytesMax : 0,
+            errors.length > 0 ? queueLimits.errorBytesMax : 0,
           ),
         ];
       };
@@ -539,7 +534,7 @@ export class QueueService {
       const batch = {
         acknowledge: acknowledge.slice(acknowledged, acknowledgedEnd),
         reject: reject.slice(start, end),
-        errors: hasErrors ? errors.slice(start, end) : [],
+        errors: errors.slice(start, end),
         ...(cancels && { cancels }),
       };
       const command = { kind: 'settleMessages', database, ...batch } as const;

@@ -8,6 +8,7 @@ import {
   queueMethods,
   signingKeyMethods,
 } from '../../api/index.ts';
+import { featureVersions } from '../../api/model/index.ts';
 import type { MethodHandler } from '../../net/index.ts';
 import { Consistency, GetRequest } from '../../protos/gen/kv.ts';
 import { AtomicSession } from '../../protos/gen/relay.ts';
@@ -16,8 +17,7 @@ import type { CallWrapper } from '../grpc/call-wrapper.ts';
 import type { Caller, Route, RouteOf, Unary } from '../grpc/routes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { isPromise } from '../../base/realms.ts';
-import { featureOf } from './features.ts';
-import type { Repetition } from './ports.ts';
+import type { Feature, Repetition } from './ports.ts';
 import { PulledCall } from './pulled-call.ts';
 import type { Relay } from './relay.ts';
 
@@ -26,6 +26,11 @@ type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock
 const { Settle, DeleteSchedule, Release } = queueMethods;
 const { DropIndex } = indexMethods;
 const { RemoveIssuer, RemoveSigningKey } = signingKeyMethods;
+
+/** The methods that a node of an older release lacks. The entry node refuses them, so that the error names the cause (N-9). */
+const newMethods = new Map<string, Feature>([
+  [Release.path, { name: 'the release of held jobs', version: featureVersions.heldCopies }],
+]);
 
 const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
   [DeleteSchedule.path, (bytes) => !DeleteSchedule.response.decode(bytes).existed],
@@ -59,7 +64,7 @@ export function relayedHandler(path: string, route: Route, { relay, calls }: Dep
     isLongLived,
     isWrite: route.retry !== 'read' && !isLongLived,
     repetitionOf: (request) => repetitionOf(route, request),
-    featureOf: (request) => featureOf(route.path, request, path !== route.path),
+    feature: newMethods.get(route.path),
     isOpening: path === kvMethods.Get.path ? isOpening : undefined,
     reportsAbsence: absenceTests.get(route.path),
   });

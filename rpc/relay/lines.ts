@@ -1,6 +1,6 @@
 /**
  * The entry's streams to the nodes of other groups. A call gets only a stream that is open, so a node that is down delays
- * none, and leaves no outcome in doubt.
+ * none, and leaves no outcome unknown.
  */
 import { limits, PeerRefusedError } from '../../api/index.ts';
 import { findOldRelease } from '../../api/model/index.ts';
@@ -93,10 +93,8 @@ export class Line implements AttemptLine {
   isOpen = false;
   /** As its node last reported. */
   isReady = true;
-  /** Its node runs 0.3.0. */
-  isOld = true;
   /** The highest cluster version of its node's release. */
-  latestVersion = 3;
+  latestVersion = 0;
   readonly sessions: Sessions;
   avoidedUntil = 0;
   problem = '';
@@ -188,7 +186,7 @@ export class Line implements AttemptLine {
     this.#wasWanted = false;
     if (isIdle) this.close('idle');
     this.sessions.forgetIdle();
-    if (!this.isOld) for (const call of this.#calls.values()) call.reportReading();
+    for (const call of this.#calls.values()) call.reportReading();
     return isIdle;
   }
 
@@ -223,7 +221,7 @@ export class Line implements AttemptLine {
       const message = decodeWire(() => RelayMessage.decode(bytes));
       const problem = findOldRelease('its node', message.latestClusterVersion ?? 0);
       if (problem !== undefined) throw new PeerRefusedError(problem);
-      const { leader, isStopping, isReady = true } = message;
+      const { leader, isStopping, isReady = false } = message;
       if (leader !== '' && isReady) this.#peers.leader = leader;
       if (!this.isOpen && !isStopping) {
         this.avoidedUntil = 0;
@@ -231,11 +229,8 @@ export class Line implements AttemptLine {
       }
       this.isOpen = !isStopping;
       this.isReady = isReady;
-      this.isOld = message.version === 0;
-      this.latestVersion = message.latestClusterVersion ?? (this.isOld ? 3 : 4);
+      this.latestVersion = message.latestClusterVersion ?? 0;
       this.#newUntil = -Infinity;
-      // This is the only sign that an old node is cut off.
-      if (this.isOld && leader === '') this.avoid('its node has no leader');
       this.#reviewLater();
       this.#link?.frames.receive(message);
       if (isStopping && this.#calls.size === 0) this.close('its node is stopping');

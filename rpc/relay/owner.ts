@@ -59,6 +59,7 @@ export class RelayOwner {
         leader: routing.leaderPeerAddress,
         isStopping: this.#onDrained !== undefined,
         isReady: isReady(),
+        // Without this, an entry node of release 0.6.0 opens no sessions, and cannot repeat a write.
         version: 1,
         latestClusterVersion,
       }),

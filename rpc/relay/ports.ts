@@ -61,8 +61,8 @@ export type RelayedMethod = {
   readonly reportsAbsence?: ((response: Uint8Array) => boolean) | undefined;
   /** Returns true if the request only checks the connection and the token, so that an empty response will do. */
   readonly isOpening?: ((request: Uint8Array) => boolean) | undefined;
-  /** Returns the request's newest feature, unless every release with groups understands the request. */
-  readonly featureOf?: (request: Uint8Array) => Feature | undefined;
+  /** Set if a node of an older release lacks the method. */
+  readonly feature?: Feature | undefined;
   /** It has no default deadline, and ends when this node stops. */
   readonly isLongLived: boolean;
   /** The responses of a new call may follow those of an interrupted one. */

@@ -13,7 +13,6 @@ import {
   StoppingError,
   UpgradeRequiredError,
 } from '../../api/index.ts';
-import { latestClusterVersion } from '../../api/model/index.ts';
 import type { Timer } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import type { FairShare, Party } from '../../base/fair-share.ts';
@@ -240,24 +239,15 @@ export class RoutedCall implements Outcomes, RequestSink {
   }
 
   #runAt(line: Line): void {
-    const { isWrite, repetitionOf, featureOf } = this.#method;
-    const { latestVersion } = line;
-    const feature =
-      latestVersion < latestClusterVersion && this.#request
-        ? featureOf?.(this.#request)
-        : undefined;
-    if (feature !== undefined && feature.version > latestVersion) {
+    const { isWrite, repetitionOf, feature } = this.#method;
+    if (feature !== undefined && feature.version > line.latestVersion) {
       this.#refuse(UpgradeRequiredError.olderRelease(feature, String(this.#asked.at(-1)?.name)));
       return;
     }
     if (isWrite) this.#write ??= new RoutedWrite(this.#request && repetitionOf?.(this.#request));
     const write = this.#write;
-    if (!line.isOld && write?.needsSession === true) this.#sendInSession(line, write);
-    else if (!line.isOld || write?.id === undefined) this.#send(line);
-    else {
-      line.avoid('its node is too old to recognize a repeated write');
-      this.onUnavailable(line.problem, false);
-    }
+    if (write?.needsSession === true) this.#sendInSession(line, write);
+    else this.#send(line);
   }
 
   #sendInSession(line: Line, write: RoutedWrite): void {

@@ -24,8 +24,6 @@ export type ClusterAdminDeps = {
   readonly hello: (address: string) => Promise<PeerInfo>;
   /** The cluster version that a new member must support. */
   readonly requiredVersion: () => number;
-  /** The version in this node's applied state. */
-  readonly clusterVersion: () => number;
   readonly audit?: Pick<AuditLog, 'record'>;
   /** See `ReplicaChurn.rebase`. */
   readonly rebase?: (basedOn: LogIndex) => LogIndex;

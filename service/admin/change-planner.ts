@@ -12,11 +12,11 @@ import {
   PeerUnreachableError,
 } from '../../api/index.ts';
 import type { AdminChange, PlacementChange } from '../../api/index.ts';
-import type { PeerInfo } from '../ports/peer.ts';
+import { findVersionMismatch, type PeerInfo } from '../ports/peer.ts';
 import { findConflict, findMember, isRemoved, nameOf, resolveMember } from './member-names.ts';
 import { obstacleOf } from './admin-node.ts';
 import type { ClusterAdminDeps, ClusterAdminOptions, CoreStatus } from './admin-node.ts';
-import { addLearner, checkVoterLimit, findIncompatibility } from './new-member.ts';
+import { addLearner, checkVoterLimit } from './new-member.ts';
 
 /** The next step for a request, given the current membership. */
 type Step =
@@ -187,9 +187,8 @@ export class ChangePlanner {
     if (clusterId !== undefined && clusterId !== this.#options.clusterId) {
       throw new InvalidRequestError(`${name} belongs to the cluster ${clusterId} already.`);
     }
-    const incompatibility = findIncompatibility(info, this.#options, this.#deps);
-    if (incompatibility !== undefined)
-      throw new InvalidRequestError(`${name}: ${incompatibility}.`);
+    const mismatch = findVersionMismatch(info.maxClusterVersion, this.#deps.requiredVersion());
+    if (mismatch !== undefined) throw new InvalidRequestError(`${name}: ${mismatch}.`);
     const conflict = findConflict({ members: others }, { name, peerAddress, grpcAddress });
     if (conflict !== undefined) throw new InvalidRequestError(`${conflict}.`);
     return info;

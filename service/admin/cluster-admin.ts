@@ -63,14 +63,9 @@ export class ClusterAdmin implements AdminPort {
     { change, basedOn, force }: ChangeRequest<AdminChange | PlacementChange>,
     { deadline }: { readonly deadline: MonotonicMs },
   ): Promise<ChangeResult> {
-    if (change.kind === 'setPlacement') {
-      const { clock, clusterVersion } = this.#deps;
+    if (change.kind === 'setPlacement' && !force) {
       const membership = (): Membership => this.#requireLeader().membership;
-      await awaitPlacementAllowed(
-        change,
-        { force, deadline },
-        { clock, clusterVersion, membership },
-      );
+      await awaitPlacementAllowed(change, deadline, { clock: this.#deps.clock, membership });
     }
     const status = this.#requireSettled();
     const { membership } = status;

@@ -1,20 +1,14 @@
 /** Admits the nodes that ask to join, as learners. A repeated request gets the same response. */
 import type { NodeId } from '../../base/brand.ts';
 import type { Membership, MembershipChange } from '../../raft/index.ts';
-import type { JoinRequest, JoinResult } from '../ports/peer.ts';
+import { findVersionMismatch, type JoinRequest, type JoinResult } from '../ports/peer.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
 import { describeNonMember, findConflict, findMember, isRemoved } from './member-names.ts';
 import { changeFailure } from './membership-errors.ts';
 import { isSettled, unlessFailed } from './admin-node.ts';
 import type { ClusterAdminDeps, ClusterAdminOptions, CoreStatus } from './admin-node.ts';
 import { findHealingObstacle } from './healing.ts';
-import {
-  addLearner,
-  checkVoterLimit,
-  findIncompatibility,
-  findPredecessor,
-  succeed,
-} from './new-member.ts';
+import { addLearner, checkVoterLimit, findPredecessor, succeed } from './new-member.ts';
 
 export class JoinHandler {
   readonly #options: ClusterAdminOptions;
@@ -31,8 +25,8 @@ export class JoinHandler {
     const status = node.status();
     const { membership, membershipIndex } = status;
     if (status.role !== 'leader') return redirect(status);
-    const incompatibility = findIncompatibility(request, this.#options, this.#deps);
-    if (incompatibility !== undefined) throw new PeerRefusedError(incompatibility);
+    const mismatch = findVersionMismatch(request.maxClusterVersion, this.#deps.requiredVersion());
+    if (mismatch !== undefined) throw new PeerRefusedError(mismatch);
     if (membership.members.has(request.nodeId)) {
       requireNeverParticipated(status, request);
       return this.#joined(status);

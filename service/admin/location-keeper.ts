@@ -2,7 +2,6 @@
  * Records the members' regions and zones in the membership, while this node leads. Members repeat where they are every
  * second, so an attempt that fails needs no retry here.
  */
-import { featureVersions } from '../../api/model/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { isSameLocation } from '../../raft/index.ts';
 import type { Location, Membership, RaftNode } from '../../raft/index.ts';
@@ -12,8 +11,6 @@ export type LocationKeeperDeps = {
   readonly node: () => Pick<RaftNode<unknown>, 'leaderTerm' | 'status' | 'changeMembership'>;
   /** The latest membership. */
   readonly membership: () => Membership;
-  /** The version in this node's applied state. */
-  readonly clusterVersion: () => number;
   readonly audit: Pick<AuditLog, 'record'>;
   readonly onFatal: (error: unknown) => void;
 };
@@ -30,8 +27,8 @@ export class LocationKeeper {
 
   /** The node `id`, which may be this one, says where it is. */
   onAnnounced(id: NodeId, location: Location): void {
-    const { node, membership, clusterVersion } = this.#deps;
-    if (node().leaderTerm === undefined || clusterVersion() < featureVersions.regions) return;
+    const { node, membership } = this.#deps;
+    if (node().leaderTerm === undefined) return;
     if (membership().members.has(id)) this.#waiting.set(id, location);
     this.#propose();
   }

@@ -1,28 +1,9 @@
 /** What an operator's `add` and a node's own join request have in common. */
-import { featureVersions } from '../../api/model/index.ts';
 import type { NodeId } from '../../base/brand.ts';
 import { votersMax } from '../../raft/index.ts';
 import type { Member, Membership, MembershipChange } from '../../raft/index.ts';
-import { findVersionMismatch, type JoinRequest, type PeerInfo } from '../ports/peer.ts';
+import type { JoinRequest } from '../ports/peer.ts';
 import { findMember, isRival } from './member-names.ts';
-import type { ClusterAdminDeps, ClusterAdminOptions } from './admin-node.ts';
-
-/** Returns the setting of a node that would make the members reject its every handshake, if there is one. */
-export function findIncompatibility(
-  node: Pick<PeerInfo, 'electionTimeoutMs' | 'maxClusterVersion'>,
-  { electionTimeoutMs }: ClusterAdminOptions,
-  { requiredVersion }: ClusterAdminDeps,
-): string | undefined {
-  const mismatch = findVersionMismatch(node.maxClusterVersion, requiredVersion());
-  if (mismatch !== undefined) return mismatch;
-  if (requiredVersion() >= featureVersions.mixedTimeouts) return undefined;
-  // An older version reports 0 and checks the timeout itself.
-  if ([0, electionTimeoutMs].includes(node.electionTimeoutMs)) return undefined;
-  return (
-    `the cluster's election timeout is ${electionTimeoutMs} ms, but the node's is ` +
-    `${node.electionTimeoutMs} ms; start the node with the cluster's value (--election-timeout)`
-  );
-}
 
 /** Returns a rejection reason if the voter limit would keep the new node a learner forever. */
 export function checkVoterLimit(

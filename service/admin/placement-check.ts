@@ -1,11 +1,10 @@
 /** What the leader checks before it proposes a placement. */
-import { featureVersions } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError } from '../../base/errors.ts';
 import { regionOf } from '../../base/region.ts';
-import { InvalidRequestError, UpgradeRequiredError, upgradeWaitMs } from '../../api/index.ts';
+import { InvalidRequestError, upgradeWaitMs } from '../../api/index.ts';
 import type { PlacementChange } from '../../api/index.ts';
 import type { Membership } from '../../raft/index.ts';
 
@@ -13,34 +12,26 @@ const retryMs = 100;
 
 type Deps = {
   readonly clock: Clock;
-  readonly clusterVersion: () => number;
   /** Throws if this node does not lead. */
   readonly membership: () => Membership;
 };
 
 /**
  * Resolves if the change is allowed, and rejects with the reason if not. It waits a moment before it gives up, because
- * a cluster that has just started is about to raise its version and to record its regions.
+ * a cluster that has just started is about to record its regions.
  */
 export async function awaitPlacementAllowed(
   change: PlacementChange,
-  { force, deadline }: { readonly force: boolean; readonly deadline: MonotonicMs },
-  { clock, clusterVersion, membership }: Deps,
+  deadline: MonotonicMs,
+  { clock, membership }: Deps,
 ): Promise<void> {
   const giveUpAt = Math.min(deadline, clock.monotonic() + upgradeWaitMs);
   for (;;) {
-    const current = membership();
-    const error =
-      findOldVersion(clusterVersion()) ?? (force ? undefined : findUselessRegion(change, current));
+    const error = findUselessRegion(change, membership());
     if (error === undefined) return;
     if (clock.monotonic() + retryMs >= giveUpAt) throw error;
     await pause(clock, retryMs);
   }
-}
-
-function findOldVersion(current: number): KvorumError | undefined {
-  if (current >= featureVersions.regions) return undefined;
-  return new UpgradeRequiredError(featureVersions.regions, current, 'placement by region');
 }
 
 /**

@@ -2,7 +2,6 @@
  * The leader's care of read replicas (M-12): it admits them, and removes those that leave, die or are displaced. Replicas
  * that are due at the same time go in one change.
  */
-import { featureVersions } from '../../api/model/index.ts';
 import type { ClusterId, NodeId, Term } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { PeerRefusedError, PeerUnreachableError } from '../../api/index.ts';
@@ -28,9 +27,7 @@ export type ReplicaKeeperOptions = {
 
 export type ReplicaKeeperDeps = {
   readonly node: () => Pick<RaftNode<unknown>, 'status' | 'changeMembership' | 'requestRead'>;
-  /** The version in this node's applied state. */
-  readonly clusterVersion: () => number;
-  readonly hello: (address: string) => Promise<Pick<PeerInfo, 'nodeId' | 'maxClusterVersion'>>;
+  readonly hello: (address: string) => Promise<Pick<PeerInfo, 'nodeId'>>;
   readonly clock: Clock;
   readonly audit: Pick<AuditLog, 'record'>;
   readonly onFatal: (error: unknown) => void;
@@ -69,7 +66,6 @@ export class ReplicaKeeper {
   async prepareJoin(request: JoinRequest): Promise<void> {
     const status = this.#deps.node().status();
     if (status.role !== 'leader') return;
-    if (request.replica !== undefined) await this.#requireVersion(status);
     const rivals = replicasOf(status).filter(
       ([id, member]) => id !== request.nodeId && isRival(member, request),
     );
@@ -139,22 +135,6 @@ export class ReplicaKeeper {
     return true;
   }
 
-  /** A new cluster raises its version within seconds, so a replica is refused only if a member prevents that. */
-  async #requireVersion({ membership }: CoreStatus): Promise<void> {
-    const version = this.#deps.clusterVersion();
-    if (version >= featureVersions.regions) return;
-    const others = [...membership.members].filter(([id]) => id !== this.#options.nodeId);
-    await Promise.all(
-      others.map(async ([, { name, peerAddress }]) => {
-        const found = await unlessFailed(this.#deps.hello(peerAddress));
-        if (found !== undefined) requireReplicaSupport({ ...found, name });
-      }),
-    );
-    throw new PeerUnreachableError(
-      `read replicas need cluster version ${featureVersions.regions}; it rises from ${version} once every member responds`,
-    );
-  }
-
   #check(): void {
     this.#timer = undefined;
     const status = this.#deps.node().status();
@@ -201,18 +181,4 @@ export class ReplicaKeeper {
     const silentMs = peers.find(({ peer }) => peer === id)?.silentMs ?? Infinity;
     return silentMs > this.#options.electionTimeoutMs;
   }
-}
-
-/** Throws `PeerRefusedError` if this member keeps the cluster at a version without replicas. */
-export function requireReplicaSupport(member: Pick<PeerInfo, 'name' | 'maxClusterVersion'>): void {
-  const { name, maxClusterVersion } = member;
-  if (maxClusterVersion >= featureVersions.regions) return;
-  throw new PeerRefusedError(
-    `read replicas need cluster version ${featureVersions.regions}, but ${name} allows only ${maxClusterVersion}: ` +
-      'upgrade every member, and remove its max-cluster-version',
-  );
-}
-
-function replicasOf({ membership }: CoreStatus): readonly (readonly [NodeId, Member])[] {
-  return [...membership.members].filter(([, { isReplica }]) => isReplica);
 }

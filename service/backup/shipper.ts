@@ -5,7 +5,6 @@
  * Only committed entries are shipped, and progress is recorded only after the store has them. So the segments of a
  * deposed leader may overlap its successor's, but never contradict them.
  */
-import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { BackupTargetError } from '../../api/index.ts';
 import type { LogIndex } from '../../base/brand.ts';
@@ -54,7 +53,7 @@ export type ShipperDeps = RecorderDeps & {
   readonly log: OwnLog['log'];
   readonly stateMachine: Pick<
     KvStateMachine,
-    'lastApplied' | 'lastAppliedTerm' | 'now' | 'hashAt' | 'clusterVersion' | 'backup'
+    'lastApplied' | 'lastAppliedTerm' | 'now' | 'hashAt' | 'backup'
   >;
   readonly steadyClock: SteadyClock;
   readonly gateway: Pick<Gateway, 'ageMs'>;
@@ -226,7 +225,7 @@ export class Shipper {
    * so a deposed leader, to which its successor's objects look foreign, begins none.
    */
   async #checkHistory(): Promise<TargetEnd | undefined> {
-    const { stateMachine, limits, leadership, term } = this.#deps;
+    const { limits, leadership, term } = this.#deps;
     const { progress } = this.#recorder;
     const own = progress.history ?? 1;
     const newest = await this.#call(
@@ -239,11 +238,6 @@ export class Shipper {
           await this.#call(async (repository, signal) => await repository.putHistory(signal));
         return end;
       }
-    }
-    if (stateMachine.clusterVersion < featureVersions.backupHistories) {
-      throw new BackupTargetError(
-        `${this.#setting.target} holds another history of this cluster; upgrade every node, or choose another target`,
-      );
     }
     // After `backup start`, the newest history may still be this cluster's. The next shipper checks that.
     const history =

@@ -1,5 +1,5 @@
 /** What a caller checks of a call between groups: the version that the callee needs, and the callee's response (N-9). */
-import { featureVersions } from '../../api/model/index.ts';
+import { oldestClusterVersion } from '../../api/model/index.ts';
 import { KvorumError } from '../../base/errors.ts';
 import {
   clusterVersionOf,
@@ -12,13 +12,11 @@ import {
 import { tryDecode } from '../kv/proposal-outcomes.ts';
 
 /** Returns the cluster version of what the callee would propose. The request is this node's own, so it is valid. */
-export function versionOfRequest({ write, step, swap, relist: merge }: wire.IGroupRequest): number {
+export function versionOfRequest({ write, step }: wire.IGroupRequest): number {
   const command = write && decodeCommand(write);
   if (command && !('term' in command)) return clusterVersionOf(command);
-  if (!(step ?? swap ?? merge)) return featureVersions.groups;
-  return versionOfChange(
-    wire.GroupChange.decode(wire.GroupChange.encode({ step, swap, merge }).finish()),
-  );
+  if (!step) return oldestClusterVersion;
+  return versionOfChange(wire.GroupChange.decode(wire.GroupChange.encode({ step }).finish()));
 }
 
 /** Returns what is wrong with a response that reports success, if anything. */

@@ -1,10 +1,8 @@
 /** An administrator's requests on any node of any group. Each goes to the leader of the group that decides it. */
-import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   GroupNotFoundError,
   NoLeaderError,
-  UpgradeRequiredError,
   type GroupsOverview,
   GroupUnavailableError,
 } from '../../api/index.ts';
@@ -15,7 +13,6 @@ import { dataReplaced } from '../../base/pinned-messages.ts';
 import { notJoinedError } from './routing.ts';
 import {
   changesKeyRing,
-  clusterVersionOf,
   decodeCommandResult,
   encodeCommand,
   takesDatabases,
@@ -23,7 +20,6 @@ import {
   type CommandResult,
   type groupWire as wire,
 } from '../../storage/index.ts';
-import { awaitClusterVersion } from '../kv/version-gate.ts';
 import { isInRegion, type GroupContext } from './context.ts';
 import { requireKeptDefinitions } from './kept-definitions.ts';
 import type { GroupLinks } from './links.ts';
@@ -61,7 +57,7 @@ export class ClusterCatalog {
   async surveyForRestore(deadline: MonotonicMs): Promise<Survey> {
     this.#requireEnlisted();
     this.#context.requireConnected();
-    await awaitClusterVersion(featureVersions.groups, { deadline }, this.#context.deps);
+    await this.#context.deps.gateway.readBarrier({ deadline });
     return await this.#survey(deadline);
   }
 
@@ -80,7 +76,7 @@ export class ClusterCatalog {
     deadline: MonotonicMs,
   ): Promise<wire.GroupResponse> {
     this.#requireEnlisted();
-    await awaitClusterVersion(featureVersions.groups, { deadline }, this.#context.deps);
+    await this.#context.deps.gateway.readBarrier({ deadline });
     return await this.#links.call(0, request, deadline);
   }
 
@@ -133,7 +129,7 @@ export class ClusterCatalog {
     const { number: group } = this.#requireGroup(place.group);
     const { region } = place;
     if (group === 0 && region === '') return await this.write(command, deadline);
-    if (action.kind === 'begin') await this.#requirePlace(place, deadline);
+    if (action.kind === 'begin') this.#requirePlace(place);
     const result = await this.#writeIn(group, command, deadline);
     if (action.kind !== 'publish' || !isDone(result)) return result;
     const describe = { describeLoaded: id };
@@ -156,23 +152,12 @@ export class ClusterCatalog {
     await this.#links.call(this.#requireGroup(group).number, { abortLoad: id }, deadline);
   }
 
-  async #requirePlace({ group: name, region }: LoadPlace, deadline: MonotonicMs): Promise<void> {
+  #requirePlace({ group: name, region }: LoadPlace): void {
     const group = this.#requireGroup(name);
     if (!takesDatabases(this.#context.directory, group.number))
       throw new GroupConflictError(`group ${name} takes no databases`);
     if (!isInRegion(group, region))
       throw new GroupConflictError(`group ${name} has a node outside region ${region}`);
-    const needed = featureVersions.placedLoads;
-    for (const each of new Set([0, group.number])) {
-      const version = await this.#links.versionOf(each, deadline);
-      if (version < needed)
-        throw new UpgradeRequiredError(
-          needed,
-          version,
-          'this load',
-          this.#context.nameOfGroup(each),
-        );
-    }
   }
 
   #requireGroup(name: string): wire.Group {
@@ -183,20 +168,14 @@ export class ClusterCatalog {
     return group;
   }
 
-  /** This group owns the database. It stores no keys below their cluster version, whatever the first group does. */
   async #changeKeys(command: ClientCommand, deadline: MonotonicMs): Promise<CommandResult> {
     const { isIsolated, deps } = this.#context;
-    const needed = clusterVersionOf(command);
-    if (isIsolated) {
-      const result = await deps.gateway.write(command, { deadline, user: undefined });
-      if (command.kind === 'removeSigningKey')
-        this.requireRevokedEverywhere('signing key', 'remove');
-      if (command.kind === 'changeIssuer' && command.action.kind === 'remove')
-        this.requireRevokedEverywhere('issuer', 'remove');
-      return result;
-    }
-    await awaitClusterVersion(needed, { deadline }, deps);
-    return await this.#writeIn(0, command, deadline);
+    if (!isIsolated) return await this.#writeIn(0, command, deadline);
+    const result = await deps.gateway.write(command, { deadline, user: undefined });
+    if (command.kind === 'removeSigningKey') this.requireRevokedEverywhere('signing key', 'remove');
+    if (command.kind === 'changeIssuer' && command.action.kind === 'remove')
+      this.requireRevokedEverywhere('issuer', 'remove');
+    return result;
   }
 
   async #writeIn(

@@ -23,7 +23,6 @@ import {
   findChangeProblem,
   versionOfChange,
   groupWire as wire,
-  hasHistories,
   isNewerGroup,
   type Applied,
   type CatalogResult,
@@ -131,10 +130,6 @@ export class GroupContext {
   /** The log time that the next entry would have. */
   get logTime(): number {
     return Math.max(this.deps.clock.wall(), this.deps.machine.now);
-  }
-
-  get hasHistories(): boolean {
-    return hasHistories(this.deps.machine.clusterVersion);
   }
 
   /** The record that has replaced or removed this group, which a node can learn of without a leader (Z-14). */

@@ -1,5 +1,4 @@
 /** Serves the calls of other groups, and of this group's followers, while this node leads. */
-import { featureVersions } from '../../api/model/index.ts';
 import {
   GroupConflictError,
   InvalidRequestError,
@@ -9,7 +8,6 @@ import {
 import { KvorumError } from '../../base/errors.ts';
 import { encodeCommandResult, provesStale, type groupWire as wire } from '../../storage/index.ts';
 import { decodeForwarded } from '../kv/proposal-outcomes.ts';
-import { awaitClusterVersion } from '../kv/version-gate.ts';
 import type { CheckIn } from './recovery/check-in.ts';
 import { compareCopy } from './moves/comparison.ts';
 import { ignoreUnlessDamage, type GroupContext } from './context.ts';
@@ -23,7 +21,7 @@ import { requireKeptDefinitions } from './kept-definitions.ts';
 import { isRequestCode, type GroupLinks } from './links.ts';
 import type { LoadReporter } from './balancing/load-report.ts';
 import { inspect, receiveStep } from './moves/receiver.ts';
-import { commitSwap, describeLoaded, requireSpaceToLoad } from './recovery/restores.ts';
+import { describeLoaded, requireSpaceToLoad } from './recovery/restores.ts';
 import type { Reconnection } from './recovery/reconnection.ts';
 import { checkWitness, findSuccessorOf, publicIdOf } from './recovery/fencing.ts';
 import type { VersionCeiling } from './directory/version-ceiling.ts';
@@ -100,9 +98,7 @@ async function serveAsLeader(
   // The response must reach the caller before it gives up.
   const deadline = context.deadlineIn(0.9 * Math.min(request.timeoutMs, callMsMax));
   try {
-    await (request.kind === 'report'
-      ? gateway.readBarrier({ deadline })
-      : awaitClusterVersion(featureVersions.groups, { deadline }, context.deps));
+    await gateway.readBarrier({ deadline });
     await parts.ceiling.onCall(request);
     context.requireTerm(term);
     return await serve(parts, request, { term, deadline });
@@ -179,7 +175,7 @@ async function serveMember(
 ): Promise<wire.IGroupResponse> {
   const { context, reporter } = parts;
   if (request.kind === 'sync') return {};
-  if (request.kind === 'step') return await receiveStep(context, call.term, request);
+  if (request.kind === 'step') return await receiveStep(context, call.term, request.step);
   if (request.kind === 'compare') return await compareCopy(context, request.compare);
   if (request.kind === 'inspect') {
     if (request.replaces !== undefined)
@@ -204,7 +200,7 @@ async function serveMember(
       'this group has not applied the latest change of admin tokens; try again',
     );
   if (request.kind === 'swap')
-    return { outcome: await commitSwap(context, call.term, request.swap) };
+    return { outcome: (await context.change(call.term, { swap: request.swap })).outcome };
   if (request.kind === 'describeLoaded')
     return { loaded: describeLoaded(context, request.describeLoaded) };
   if (request.kind === 'abortLoad')

@@ -5,14 +5,13 @@ import {
   NoLeaderError,
   UpgradeRequiredError,
 } from '../../api/index.ts';
-import { featureVersions, latestClusterVersion } from '../../api/model/index.ts';
+import { oldestClusterVersion, latestClusterVersion } from '../../api/model/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import { errorCodes, statusesOf, type ErrorCode } from '../../base/error-codes.ts';
 import { defineError, factsOf } from '../../base/errors.ts';
 import { describeUnavailableGroup } from '../../base/pinned-messages.ts';
 import { groupWire as wire, isNewerGroup } from '../../storage/index.ts';
 import { findResponseProblem, versionOfRequest } from './call-checks.ts';
-import { versionShownBy } from './older-groups.ts';
 import type { GroupContext } from './context.ts';
 import { checkWitness, publicIdOf, yieldToSuccessor } from './recovery/fencing.ts';
 
@@ -59,22 +58,22 @@ export class GroupLinks {
   /** Returns the cluster version that the group last showed, or else the lowest of any group. */
   knownVersionOf(group: Callee): number {
     return (
-      (typeof group === 'number' ? this.#versions.get(group) : undefined) ?? featureVersions.groups
+      (typeof group === 'number' ? this.#versions.get(group) : undefined) ?? oldestClusterVersion
     );
   }
 
   /** Asks the group. Rejects with a `KvorumError`. */
-  async versionOf(group: Callee, deadline: MonotonicMs): Promise<number> {
+  async #versionOf(group: Callee, deadline: MonotonicMs): Promise<number> {
     // Without a response to a question, the request that it precedes has not run.
     const response = await this.#send(group, { describe: true }, deadline).catch(
       (error: unknown) => {
         throw error instanceof GroupUnavailableError ? new NoLeaderError(error.message) : error;
       },
     );
-    return versionShownBy(response) ?? featureVersions.groups;
+    return response.clusterVersion ?? oldestClusterVersion;
   }
 
-  /** Rejects with a `KvorumError` that a client may see. Releases before 0.5.0 trust a request, so its version is checked here. */
+  /** Rejects with a `KvorumError` that a client may see. A callee of an older release would take a newer record for malformed (N-9). */
   async call(
     callee: Callee,
     request: wire.IGroupRequest,
@@ -82,7 +81,7 @@ export class GroupLinks {
   ): Promise<wire.GroupResponse> {
     const known = this.knownVersionOf(callee);
     const needed = known < latestClusterVersion ? versionOfRequest(request) : known;
-    const current = needed > known ? await this.versionOf(callee, deadline) : known;
+    const current = needed > known ? await this.#versionOf(callee, deadline) : known;
     if (needed > current) {
       const subject = request.step?.copy ? 'a record of the database' : 'this write';
       throw new UpgradeRequiredError(needed, current, subject, this.#resolve(callee).name);
@@ -130,9 +129,7 @@ export class GroupLinks {
       if ('id' in response && to !== from) {
         hasReached ||= response.version !== undefined;
         if (response.version !== undefined) await this.#heed(callee, response);
-        // Without histories, a rehearsal has the public id of production.
-        else if (response.publicId === publicId && context.hasHistories)
-          hearsay ??= response.successor;
+        else if (response.publicId === publicId) hearsay ??= response.successor;
       }
       if ('id' in response && response.redirect === undefined) {
         if (response.errorCode !== '') throw errorOf(response, mayHaveRun);
@@ -155,12 +152,9 @@ export class GroupLinks {
   }
 
   #noteVersion(group: number, response: Awaited<ReturnType<CallGroupNode>>): void {
-    // Release 0.3.0 sends no version of the directory.
     if (!('id' in response) || response.version === undefined) this.#versions.delete(group);
-    else if (response.redirect === undefined) {
-      const atMost = Math.min(this.knownVersionOf(group), featureVersions.groupHistories);
-      this.#versions.set(group, versionShownBy(response) ?? atMost);
-    }
+    else if (response.clusterVersion !== undefined)
+      this.#versions.set(group, response.clusterVersion);
   }
 
   /** Rejects if the response shows this group to be out of date. */

@@ -44,7 +44,7 @@ export class Routing {
   /** Lets a client tell a replaced group from its successor (Z-14). */
   get generations(): { readonly groupNumber?: number; readonly generations?: readonly number[] } {
     const { groups, ownNumber, identity } = this.#context.directory;
-    if (identity?.isDetached !== false || !this.#context.hasHistories) return {};
+    if (identity?.isDetached !== false) return {};
     const length = Math.max(0, ...groups.keys()) + 1;
     return {
       groupNumber: ownNumber,

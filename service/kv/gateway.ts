@@ -22,7 +22,7 @@ import {
   writesInFlightMax,
 } from '../../api/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
-import { featureVersions, latestClusterVersion } from '../../api/model/index.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import type {
   AppliedWait,
   Gateway,
@@ -203,7 +203,7 @@ export class RequestGateway implements Gateway {
 
   async readBarrier(
     { deadline, holdMs = electionHoldMs }: TimeLimits,
-    mayPass = false,
+    mayReadBeforeApply = false,
   ): Promise<ReadPermit | HolderPermit> {
     const heldUntil = Math.min(deadline, this.#deps.clock.monotonic() + holdMs);
     for (;;) {
@@ -212,10 +212,10 @@ export class RequestGateway implements Gateway {
       // An unready node gives up early, so that the client learns why and has time to try another.
       const until = this.#deps.readObstacle?.() === undefined ? deadline : asMonotonicMs(heldUntil);
       const ticket = await this.#awaitTicket(until, (node, settle) =>
-        node.requestRead(Object.assign(settle, { mayPass })),
+        node.requestRead(Object.assign(settle, { mayReadBeforeApply })),
       );
       if (ticket !== undefined) {
-        const isApplied = !mayPass || ticket.readIndex <= this.state.appliedIndex;
+        const isApplied = !mayReadBeforeApply || ticket.readIndex <= this.state.appliedIndex;
         return isApplied ? this.#permitFor(ticket) : this.#holderPermitFor(ticket);
       }
       this.#requireRunning();
@@ -336,12 +336,7 @@ export class RequestGateway implements Gateway {
     if (command.kind !== 'atomic' || command.idempotency === undefined)
       return this.#sets.of(database, context.user).write(command, context);
     const { key, deadlineMs } = command.idempotency;
-    const hasSpaces = this.state.clusterVersion >= featureVersions.resultSpaces;
-    if (!hasSpaces && this.state.repeatsReplaced(command, key))
-      return Promise.resolve({ kind: 'sessionRefused', reason: 'replaced' });
-    const named = hasSpaces
-      ? { ...command, idempotency: { key, deadlineMs, caller: callerOf(context.user) } }
-      : command;
+    const named = { ...command, idempotency: { key, deadlineMs, caller: callerOf(context.user) } };
     return this.#sets.of(database, context.user).write(named, context);
   }
 

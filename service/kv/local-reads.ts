@@ -228,10 +228,13 @@ export class LocalReads {
   async #confirmed<T>(
     deadline: MonotonicMs,
     reading: Reading<T>,
-    mayPass = false,
+    mayReadBeforeApply = false,
   ): Promise<WithStaleness<T>> {
     for (let attempt = 0; attempt < permitAttemptsMax; attempt++) {
-      const permit = await this.#gateway.readBarrier({ deadline, holdMs: this.#holdMs }, mayPass);
+      const permit = await this.#gateway.readBarrier(
+        { deadline, holdMs: this.#holdMs },
+        mayReadBeforeApply,
+      );
       if ('logEnd' in permit)
         return await this.#underReadLease(permit, deadline, reading, 'readLease');
       const reached = this.#underPermit(permit, deadline, reading);

@@ -71,7 +71,7 @@ export function openBlob(
 
 /**
  * Like `readKeys`. Clients begin to read a blob with a get of the keys of the inline layout, so that get returns a small
- * uploaded blob in that layout. This saves a request, and is the only way in which a client of 0.1.0 reads a blob.
+ * uploaded blob in that layout. This saves a request.
  */
 export function readKeysOrBlob(
   state: KeyReads,

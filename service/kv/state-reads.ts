@@ -32,7 +32,6 @@ export function readsOf(
     get: (database, key) => machine.get(database, key),
     hasIdempotencyKey: (database, key, request) =>
       machine.hasIdempotencyKey(database, key, request),
-    repeatsReplaced: (request, key) => machine.repeatsReplaced(request, key),
     findBlob: (database, key) => machine.findBlob(database, key),
     readBlobChunk: (database, blob, chunk) => machine.readBlobChunk(database, blob, chunk),
     findList: (range, limit) => machine.findList(range, limit),

@@ -38,7 +38,7 @@ export type DispatchRequest =
       readonly request: number;
       readonly slot: Slot;
       readonly deliveries: readonly Uint8Array[];
-      /** Asks for `activity`, which a leader older than 0.4.0 does not send. */
+      /** Asks for `activity`. */
       readonly inspection?: Inspection | undefined;
     };
 

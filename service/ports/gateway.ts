@@ -80,7 +80,7 @@ export interface KvReads
     KeyReads,
     Pick<
       KvStateMachine,
-      'attempt' | 'findSkippedIndex' | 'indexOfKey' | 'indexOfRange' | 'linksOf' | 'repeatsReplaced'
+      'attempt' | 'findSkippedIndex' | 'indexOfKey' | 'indexOfRange' | 'linksOf'
     > {
   readonly clusterVersion: number;
   /** Log time. */
@@ -172,10 +172,10 @@ export interface Gateway {
   /** Returns a permit if this node holds a read lease, whatever it has applied. */
   tryHolderRead(): HolderPermit | undefined;
   /**
-   * Resolves when a strong read may be served from the local state. With `mayPass`, it resolves to a `HolderPermit`
-   * instead of waiting for storage (Q-14). Rejects with a `KvorumError`.
+   * Resolves when a strong read may be served from the local state. With `mayReadBeforeApply`, it resolves to a
+   * `HolderPermit` instead of waiting for storage (Q-14). Rejects with a `KvorumError`.
    */
-  readBarrier(times: TimeLimits, mayPass?: boolean): Promise<ReadPermit | HolderPermit>;
+  readBarrier(times: TimeLimits, mayReadBeforeApply?: boolean): Promise<ReadPermit | HolderPermit>;
   /**
    * Returns an upper bound on staleness: the state includes every write acknowledged longer ago than this. Undefined if
    * there is no bound. Call it after the read, in the same turn.

@@ -12,7 +12,6 @@ export type PeerInfo = {
   readonly grpcAddress: string;
   /** Undefined while the node belongs to no cluster. */
   readonly clusterId: ClusterId | undefined;
-  /** 0 if the node does not report it. */
   readonly electionTimeoutMs: number;
   /** The highest cluster version that the node allows. */
   readonly maxClusterVersion: number;
@@ -29,7 +28,6 @@ export type JoinRequest = {
   readonly staysLearner: boolean;
   /** The name or id of the member that it replaces. */
   readonly replaces: string | undefined;
-  /** Must equal the cluster's; 0 if the node does not report it. */
   readonly electionTimeoutMs: number;
   /** The highest cluster version that the node supports. */
   readonly maxClusterVersion: number;

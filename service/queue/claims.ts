@@ -1,6 +1,5 @@
 /** The leader's claims: their leases, each database's share, and the log entries that store or end a claim. */
 import { claimsMax } from '../../api/index.ts';
-import { featureVersions } from '../../api/model/index.ts';
 import type { Slot, Term } from '../../base/brand.ts';
 import { FairShare } from '../../base/fair-share.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -40,7 +39,7 @@ export class Claims {
   readonly #deps: DispatcherDeps;
   readonly #leadership: Readonly<Leadership>;
   readonly #byKey = new Map<string, Claim>();
-  /** Claims with a longer lease than the log has: after a resume, or from before the cluster version allowed it. */
+  /** Claims with a longer lease than the log has: after a resume, or a lease that is not logged yet. */
   readonly #unlogged = new Set<Claim>();
   #shares = new FairShare(clusterClaimsMax);
   #tickCount = 0;
@@ -79,8 +78,7 @@ export class Claims {
 
   /** No consumer outlives an embedded node, so it needs no lease in the log. */
   get #logsLeases(): boolean {
-    const { state, isEmbedded = false } = this.#deps;
-    return !isEmbedded && state.clusterVersion >= featureVersions.orderedLeases;
+    return this.#deps.isEmbedded !== true;
   }
 
   /** True if the claim's lease belongs in the log, and is not there yet. */
@@ -238,8 +236,7 @@ export class Claims {
   #rejectionEntry(claims: readonly Claim[]): Entry {
     const { state } = this.#deps;
     const batch = claims.slice(0, endOfBatch(claims, 0, state.sizeOfRejection));
-    const errors =
-      state.clusterVersion < featureVersions.queueErrors ? [] : batch.map(({ error }) => error);
+    const errors = batch.map(({ error }) => error);
     return {
       count: batch.length,
       command: { kind: 'rejectMessages', errors, ...this.#name(batch) },

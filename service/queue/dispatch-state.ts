@@ -83,7 +83,6 @@ export type DispatcherDeps = {
   readonly state: {
     readonly appliedIndex: LogIndex;
     readonly appliedTerm: Term;
-    readonly clusterVersion: number;
     /** Log time. */
     readonly now: number;
     readonly openView: () => ReadView;

@@ -4,7 +4,6 @@
  *
  * A delivery ends when this node applies its settlement (`QueueChanges`), regardless of who settled it.
  */
-import { featureVersions } from '../../api/model/index.ts';
 import { Backoff } from '../../base/backoff.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
 import type { DatabaseNumber, MonotonicMs, NodeId, Slot, Term } from '../../base/brand.ts';
@@ -431,13 +430,11 @@ export class QueueHub {
     }
     const deadline = asMonotonicMs(clock.monotonic() + applyMsMax);
     const slot = this.#consumers.get(event.consumer)?.options.slot;
-    // Below this version, a lease that appears later may be another consumer's.
-    const ownsLeases = gateway.state.clusterVersion >= featureVersions.orderedLeases;
     gateway.whenApplied(event.appliedIndex, { deadline }).then(
       () => {
         // A new leader has no such claim, and dispatches the message again.
         if (this.#link === from) this.#acceptWhenApplied(event, from);
-        else if (ownsLeases && slot !== undefined)
+        else if (slot !== undefined)
           this.returnLeases(event.deliveries.flatMap((bytes) => decodeDelivery(slot, bytes) ?? []));
       },
       // The node is stopping.

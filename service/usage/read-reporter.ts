@@ -5,7 +5,6 @@
 import { asMonotonicMs, type DatabaseNumber } from '../../base/brand.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { KvorumError } from '../../base/errors.ts';
-import { clusterVersionOf } from '../../storage/index.ts';
 import type { Gateway, KvReads } from '../ports/gateway.ts';
 
 export const readReportMs = 10_000;
@@ -18,7 +17,7 @@ const stopMsMax = 500;
 type ReadReporterDeps = {
   readonly clock: Clock;
   readonly gateway: Pick<Gateway, 'write' | 'leaderAddress'> & {
-    readonly state: Pick<KvReads, 'clusterVersion' | 'isLive'>;
+    readonly state: Pick<KvReads, 'isLive'>;
     readonly reads: { readonly unreported: Map<number, number> };
   };
   readonly onFatal: (error: unknown) => void;
@@ -50,10 +49,7 @@ export class ReadReporter {
 
   async #report(waitMs: number): Promise<void> {
     const { gateway, onFatal } = this.#deps;
-    const { state, reads } = gateway;
-    const isAllowed = state.clusterVersion >= clusterVersionOf({ kind: 'addReads', reads: [] });
-    // Totals begin with the cluster version that has them.
-    if (!isAllowed) reads.unreported.clear();
+    const { reads } = gateway;
     if (gateway.leaderAddress === undefined) return;
     const counts = Array.from(reads.unreported, ([database, count]) => ({ database, count }));
     reads.unreported.clear();

@@ -183,8 +183,7 @@ export class ChangesHub implements ChangesPort {
     try {
       recheckAccess();
       this.#requireStored(asked);
-      // Release 0.1.0's client accepts a resync only if it is the first message of every other node. Progress before
-      // it would make that client go round the nodes forever.
+      // A resync comes before any progress, which would tell the client that this node can continue the feed.
       if (this.#isReplaced(reader)) {
         yield this.#resync('replaced', database);
         return;

@@ -160,7 +160,7 @@ describe('the node loop', () => {
     await clock.run();
     const served: string[] = [];
     node.requestRead(() => served.push('waits'));
-    node.requestRead(Object.assign(() => served.push('passes'), { mayPass: true }));
+    node.requestRead(Object.assign(() => served.push('passes'), { mayReadBeforeApply: true }));
     await clock.run();
     expect(served).toEqual(['passes']);
     machine.drain();

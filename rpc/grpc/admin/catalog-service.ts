@@ -16,19 +16,9 @@ import {
   type CommandResult,
 } from '../../../storage/index.ts';
 import type { CatalogReads, ClientCommand, Token } from '../../../storage/index.ts';
-import {
-  featureVersions,
-  defaultDatabaseId,
-  formatUuid,
-  tokenLimits,
-} from '../../../api/model/index.ts';
+import { defaultDatabaseId, formatUuid, tokenLimits } from '../../../api/model/index.ts';
 import type { LoadPlace, Quota, Usage } from '../../../api/model/index.ts';
-import {
-  awaitClusterVersion,
-  LocalReads,
-  type Gateway,
-  type ClusterCatalog,
-} from '../../../service/index.ts';
+import { LocalReads, type Gateway, type ClusterCatalog } from '../../../service/index.ts';
 import {
   decodeCreateToken,
   decodeLoadDatabase,
@@ -47,7 +37,6 @@ import {
   DatabaseNotFoundError,
   InvalidRequestError,
   TokenNotFoundError,
-  UpgradeRequiredError,
   numberByTokenKind,
   groupNameRule,
   isGroupName,
@@ -134,7 +123,7 @@ export class CatalogService {
   ): Action<Promise<wire.ICreateDatabaseResponse>> {
     requireValid(
       request.region === '' && request.group === '',
-      'A region or group needs the method CreatePlacedDatabase: in CreateDatabase, an older node would ignore it.',
+      'A region or group needs the method CreatePlacedDatabase.',
     );
     return this.createPlacedDatabase(request);
   }
@@ -216,7 +205,7 @@ export class CatalogService {
   loadDatabase(request: wire.LoadDatabaseRequest): Action<Promise<wire.ILoadDatabaseResponse>> {
     requireValid(
       request.region === '' && request.group === '',
-      'A region or group needs the method LoadPlacedDatabase: in LoadDatabase, an older node would ignore it.',
+      'A region or group needs the method LoadPlacedDatabase.',
     );
     return this.loadPlacedDatabase(request);
   }
@@ -305,7 +294,7 @@ export class CatalogService {
     { after, withUsage, withTokenCounts, limit, search = '' }: wire.ListDatabasesRequest,
     deadline: MonotonicMs,
   ): Promise<wire.IListDatabasesResponse> {
-    const { gateway, groups } = this.#deps;
+    const { groups } = this.#deps;
     const own = { number: 0, name: defaultDatabaseName, id: this.#defaultId, createdAt: 0 };
     requireSearch(search);
     const countMax = pageSizeOf(limit, catalogPageMax);
@@ -318,8 +307,7 @@ export class CatalogService {
       )
       .toSorted((left, right) => (left.name < right.name ? -1 : 1));
     const page = all.slice(0, countMax);
-    const hasUsage = withUsage && gateway.state.clusterVersion >= featureVersions.usage;
-    const usage = hasUsage ? this.#deps.usage : undefined;
+    const usage = withUsage ? this.#deps.usage : undefined;
     const [numbers, waitMs] = [page.map(({ number }) => number), this.#measureMs(deadline)];
     const [measured = []] = await Promise.all([
       usage && groups?.measureElsewhere(numbers, waitMs),
@@ -353,7 +341,7 @@ export class CatalogService {
   createToken(request: wire.CreateTokenRequest): Action<Promise<wire.ICreateTokenResponse>> {
     requireValid(
       request.prefixes.length === 0 && request.expiresMs === 0,
-      'Prefixes and an expiry need the method CreateScopedToken: in CreateToken, an older node would ignore them.',
+      'Prefixes and an expiry need the method CreateScopedToken.',
     );
     return this.createScopedToken(request);
   }
@@ -383,7 +371,6 @@ export class CatalogService {
     // A secret, so it is not drawn from the injected `Random`.
     const salt = scope?.prefixes.length ? { salt: randomBytes(16).toString('hex') } : undefined;
     const scoped = scope === undefined ? command : { ...command, scope, ...salt };
-    const hadShares = this.#deps.gateway.state.clusterVersion >= featureVersions.tokenShares;
     const { outcome, ...stored } = await this.#write(scoped, deadline);
     switch (outcome) {
       case 'done':
@@ -406,15 +393,7 @@ export class CatalogService {
         );
         throw noDatabase(request.database ?? '');
       case 'limit':
-        // Only a group with shares returns the id. A full cluster that has just been upgraded is about to get them.
-        if (stored.id === id) throw tooManyTokens(request);
-        if (hadShares) throw tooManyTokensWithoutShares();
-        await awaitClusterVersion(featureVersions.tokenShares, { deadline }, this.#deps).catch(
-          (error: unknown) => {
-            throw error instanceof UpgradeRequiredError ? tooManyTokensWithoutShares() : error;
-          },
-        );
-        return await this.ensureToken(request, deadline);
+        throw tooManyTokens(request);
       default:
         return assertNever(outcome);
     }
@@ -564,12 +543,6 @@ function tooManyTokens({
   const { tokensMax, tokensPooledMax } = tokenLimits;
   return new CatalogFullError(
     `the maximum number of tokens is reached for the database "${database}": it may store ${tokensMax}, and all databases share ${tokensPooledMax}; revoke some of its tokens, and give users signed tokens, which are not stored (see "kvorum signing-key")`,
-  );
-}
-
-function tooManyTokensWithoutShares(): CatalogFullError {
-  return new CatalogFullError(
-    `the maximum number of tokens is reached; revoke some that have no expiry, or finish the upgrade to cluster version ${featureVersions.tokenShares}, which reserves tokens for admins and for each database`,
   );
 }
 

@@ -54,7 +54,7 @@ export class IssuerService {
     const rules = request.rules && canonicalRules(request.rules);
     requireValid(
       rules === undefined || request.audiences.length === 0,
-      'With rules, give the audiences only in "rules": an older node would ignore the rules.',
+      'With rules, give the audiences only in "rules".',
     );
     const problem = validateIssuer(
       { name, audiences, keysUrl: givenUrl, read, write, rules },
@@ -94,7 +94,7 @@ export class IssuerService {
         const keys = isFetched ? await this.#deps.fetchKeys(keysUrl) : readKeySet(request.keys);
         // The token may have been revoked during the fetch.
         grant.recheck();
-        // Empty rules that remove nothing need no new cluster version.
+        // Stored empty rules would make every later request state its rules.
         const stated = hadRules || hasRules(rules) ? rules : undefined;
         const trust = {
           audiences,
@@ -150,13 +150,6 @@ export class IssuerService {
   }
 
   /** Returns true if an issuer of the database has rules, as far as this node knows. */
-  haveRules(database: DatabaseNumber): boolean {
-    return this.#deps
-      .catalog()
-      .issuersOf(database)
-      .some(({ rules }) => rules);
-  }
-
   async #discover(name: string): Promise<string> {
     const url = await this.#deps.discoverKeysUrl(name).catch((error: unknown) => {
       throw new InvalidRequestError(
@@ -212,7 +205,7 @@ function changedSince(): Error {
 
 function keptRules(): Error {
   return new InvalidRequestError(
-    `The issuer has rules about claims, which this request would drop. Give the rules again, with release 0.6.0 or later. To remove them, give --require '{}', or "require":{} in JSON.`,
+    `The issuer has rules about claims, which this request would drop. Give the rules again. To remove them, give --require '{}', or "require":{} in JSON.`,
   );
 }
 

@@ -1,7 +1,6 @@
 /**
  * Serves `KV`, `Queue` and `Indexes` a second time, with JSON values and keys as paths. They are services of their own,
- * because an older node would ignore a new field or header, and store something else. Only an authorized call's values
- * are converted.
+ * so that no request can be read in the wrong form. Only an authorized call's values are converted.
  */
 import {
   DeadlineExceededError,

@@ -1,5 +1,5 @@
 /** Whether a group is fit to take a database. The command, placement, the balancer and the sender all ask here. */
-import { featureVersions } from '../../../api/model/index.ts';
+import { oldestClusterVersion } from '../../../api/model/index.ts';
 import { formatBytes, formatSeconds } from '../../../base/format.ts';
 import type { groupWire as wire } from '../../../storage/index.ts';
 
@@ -65,7 +65,7 @@ export function findObstacle(target: SurveyedGroup, arrival?: Arrival): Concern 
 }
 
 export function clusterVersionOf({ report }: SurveyedGroup): number {
-  return report?.clusterVersion ?? featureVersions.groups;
+  return report?.clusterVersion ?? oldestClusterVersion;
 }
 
 /** Data takes about twice its size on disk. */
@@ -157,7 +157,7 @@ function findLostReads(
   return undefined;
 }
 
-/** A leader of release 0.3.0 does not report it, so all members count as voters. */
+/** Without a report, all members count as voters. */
 function redundancyOf({ report, members }: SurveyedGroup): wire.Redundancy {
   return (
     report?.redundancy ?? {

@@ -29,6 +29,7 @@ export class LoadReporter {
       isDiskTight: isTight || deps.node.fullDisks.length > 0,
       nowMs: Math.floor(this.#context.logTime),
       clusterVersion: deps.machine.clusterVersion,
+      // Release 0.6.0 restores no lost database into a group without this.
       restoresLost: true,
       redundancy: this.#redundancy(),
     };

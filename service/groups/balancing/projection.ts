@@ -79,11 +79,8 @@ export function countDatabases({ groups, locations }: Survey): readonly Projecte
   return groups.map((group) => ({ databaseCount: locations.countIn(group.number), ...group }));
 }
 
-function toLoad({ writesPerSecond, writesPerHour, bytes }: wire.DatabaseLoad): Load {
-  return {
-    writesPerSecond: writesPerHour === undefined ? writesPerSecond : writesPerHour / secondsPerHour,
-    bytes,
-  };
+function toLoad({ writesPerHour = 0, bytes }: wire.DatabaseLoad): Load {
+  return { writesPerSecond: writesPerHour / secondsPerHour, bytes };
 }
 
 /** Data takes about twice its size on disk. */

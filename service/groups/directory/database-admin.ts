@@ -5,8 +5,7 @@ import {
   GroupUnavailableError,
   NoLeaderError,
 } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
-import type { DatabaseNumber, Term } from '../../../base/brand.ts';
+import type { Term } from '../../../base/brand.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import { changeCommitted } from '../../../base/pinned-messages.ts';
 import {
@@ -24,7 +23,6 @@ import type { DirectoryWriter } from './directory-writer.ts';
 import type { SurveyedGroup } from '../balancing/fitness.ts';
 import { prepareForcedMove } from '../recovery/forced-move.ts';
 import type { LeaderCall } from './group-admin.ts';
-import { requireKeySupport } from '../older-groups.ts';
 import type { GroupLinks } from '../links.ts';
 import { chooseGroup } from '../balancing/plan.ts';
 import type { Survey } from '../balancing/projection.ts';
@@ -139,7 +137,6 @@ export class DatabaseAdmin {
     const { number: to } = this.#writer.requireGroup(name);
     if (force) {
       const request = { location, group: this.#requireTarget(name, region), takesCopy };
-      await this.#requireRuleSupport(database, to);
       const found = await prepareForcedMove(context, this.#links, await this.survey(), request);
       const withoutCopy = startsEmpty ? 'empty' : 'restore';
       if (found !== 'taken')
@@ -161,7 +158,6 @@ export class DatabaseAdmin {
         'its group was removed, so only a move by force can give it another',
       );
     this.#requireTarget(name, region);
-    await this.#requireRuleSupport(database, to);
     await this.#writer.beginMove(term, location, to);
   }
 
@@ -169,20 +165,11 @@ export class DatabaseAdmin {
   async assignLost({ database, group }: wire.Move, term: Term): Promise<boolean> {
     const location = this.#context.directory.locationOf(database);
     const { number } = this.#requireTarget(group, location.region);
-    await this.#requireRuleSupport(database, number);
     const survey = await this.survey();
     const isMoving = survey.groups.some((each) => each.number === location.target);
     if (isMoving || !findOwnerless(survey).includes(database)) return false;
     await this.#force(term, location, number, 'restore');
     return true;
-  }
-
-  /** Without rules, a move waits for the target's upgrade, and a forced move may go to any group. */
-  async #requireRuleSupport(database: DatabaseNumber, number: number): Promise<void> {
-    const context = this.#context;
-    if (!context.deps.machine.catalog.issuersOf(database).some(({ rules }) => rules)) return;
-    const version = await this.#links.versionOf(number, context.deadlineIn(surveyMsMax));
-    requireKeySupport(context, database, { number, version });
   }
 
   /** `data` says what the group may serve (Z-20). */
@@ -193,8 +180,7 @@ export class DatabaseAdmin {
     data: 'copy' | 'empty' | 'restore',
   ): Promise<void> {
     const waits = data === 'restore';
-    const isStorable = this.#context.deps.machine.clusterVersion >= featureVersions.placedLoads;
-    const needsCopy = (isStorable && data === 'copy') || undefined;
+    const needsCopy = data === 'copy' || undefined;
     if (waits && awaitsRestore(location) && location.group === group) return;
     const epochs = forcedEpochs(this.#context.countOn(location.epoch), waits);
     await this.#assign(term, location, { group, needsCopy, ...epochs });

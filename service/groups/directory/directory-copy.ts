@@ -1,6 +1,5 @@
 /** Both ends of copying the directory (Z-2): its recent changes, or else all of it, page by page. */
 import { GroupConflictError, NoLeaderError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { Term } from '../../../base/brand.ts';
 import {
@@ -27,7 +26,8 @@ export async function servePull(
   since: number,
   { isFull, after }: wire.Pull,
 ): Promise<wire.IPulled> {
-  const { hasHistories } = context;
+  // Without this, a group of release 0.6.0 would delete databases that have no drop order (Z-15).
+  const hasHistories = true;
   const { version } = context.directory;
   const changes = isFull ? undefined : findChanges(context, since);
   const backup = backupCommandOf(context);
@@ -74,47 +74,42 @@ type Differences = {
   readonly isLast: boolean;
 };
 
-/** Brings this group's directory up to that of `source`, and returns the first response. Calls must not overlap. */
+/** Brings this group's directory up to that of the first group, and returns the first response. Calls must not overlap. */
 export async function copyDirectory(
   context: GroupContext,
   links: GroupLinks,
   term: Term,
-  source: Callee,
   options = { isFull: false },
 ): Promise<wire.Pulled> {
   // Later pages may be newer, and the next call takes the changes since the first.
   let first: wire.Pulled | undefined;
-  for await (const { changes, page, isLast } of compareDirectory(context, links, source, options)) {
+  for await (const { changes, page, isLast } of compareDirectory(context, links, 0, options)) {
     first ??= page;
     if (page.version < context.directory.version)
       throw new GroupConflictError('the first group has an older directory than this one');
     context.requireTerm(term);
-    if (source === 0 && page.hasHistories)
-      await requireDropOrders(
-        context,
-        links,
-        term,
-        new Map([...changes, ...fromStoredRecords(page.records)]),
-      );
+    await requireDropOrders(
+      context,
+      links,
+      term,
+      new Map([...changes, ...fromStoredRecords(page.records)]),
+    );
     const version = isLast ? first.version : 0;
     if (changes.size > 0 || version > context.directory.version)
       await context.change(term, { mirror: { records: toStoredRecords(changes), version } });
   }
   invariant(first !== undefined, 'a directory has a page');
   return lacksKeyRings(context, first)
-    ? await copyDirectory(context, links, term, source, { isFull: true })
+    ? await copyDirectory(context, links, term, { isFull: true })
     : first;
 }
 
-/** A group passes over signing keys until it has their cluster version, so the recent changes do not have them all. */
+/** A group that was upgraded may have passed over signing keys, which the recent changes do not bring again. */
 function lacksKeyRings(
   { deps: { machine } }: GroupContext,
   { keyRingCount = 0 }: wire.Pulled,
 ): boolean {
-  return (
-    machine.clusterVersion >= featureVersions.signingKeys &&
-    machine.catalog.countKeyRings() < keyRingCount
-  );
+  return machine.catalog.countKeyRings() < keyRingCount;
 }
 
 /** Unless `isFull`, `source` may send only its recent changes. The deletions of a page come before its records. */

@@ -1,11 +1,9 @@
 /** The leader of any group but the first: it joins the cluster, and keeps its copy of the directory current. */
 import { GroupConflictError, NoLeaderError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import { asLogIndex, type Term } from '../../../base/brand.ts';
 import { KvorumError, reasonOf } from '../../../base/errors.ts';
 import { DatabaseRecords, isCompared, type groupWire as wire } from '../../../storage/index.ts';
 import { decodeForwarded } from '../../kv/proposal-outcomes.ts';
-import { versionShownBy } from '../older-groups.ts';
 import type { GroupContext } from '../context.ts';
 import { backupCommandOf, copyDirectory } from './directory-copy.ts';
 import type { LeaderCall } from './group-admin.ts';
@@ -65,7 +63,7 @@ export class DirectoryFollower {
       const deadline = context.deadlineIn(registerMsMax);
       const described = await this.#links.call(first, { describe: true }, deadline);
       if ((described.description?.identity?.number ?? 0) === 0)
-        await this.#ceiling.follow(versionShownBy(described));
+        await this.#ceiling.follow(described.clusterVersion);
       await this.#links.call(first, { register: addressOf(context.own) }, deadline);
       return joiningMs;
     }
@@ -73,12 +71,10 @@ export class DirectoryFollower {
       this.#trying = { term, since: clock.monotonic(), reason: 'no response from the first group' };
     const idle = findIdleLoads(context);
     const trying = this.#trying;
-    const { backup } = await copyDirectory(context, this.#links, term, 0).catch(
-      (error: unknown) => {
-        trying.reason = reasonOf(error);
-        throw error;
-      },
-    );
+    const { backup } = await copyDirectory(context, this.#links, term).catch((error: unknown) => {
+      trying.reason = reasonOf(error);
+      throw error;
+    });
     this.#trying = undefined;
     this.#pulledAt = clock.monotonic();
     for (const dropLoad of idle) await context.change(term, { dropLoad });
@@ -99,11 +95,9 @@ export class DirectoryFollower {
   }
 
   async describe(first: wire.FirstGroup | undefined): Promise<wire.IDescription> {
-    const { own, directory, deps, hasHistories } = this.#context;
+    const { own, directory, deps } = this.#context;
     const { identity } = directory;
-    const obstacle = await this.#findObstacle(
-      first?.clusterVersion ?? featureVersions.groupHistories,
-    );
+    const obstacle = await this.#findObstacle(first);
     const follows =
       deps.clock.monotonic() - this.#pulledAt < followsMs ? directory.groups.get(0)?.clusterId : '';
     return {
@@ -112,7 +106,8 @@ export class DirectoryFollower {
       members: own.members,
       obstacle,
       follows,
-      hasHistories,
+      // Without this, a first group of release 0.6.0 takes this group for an outdated one.
+      hasHistories: true,
     };
   }
 
@@ -123,12 +118,7 @@ export class DirectoryFollower {
   ): Promise<void> {
     const context = this.#context;
     const { writes, messages } = context.deps.machine.usage.countsOf(0);
-    // A first group of an earlier release shows its version only by what it has stored.
-    const hasHistories = request.groups.some(({ generation }) => generation !== undefined);
-    const obstacle = await this.#findObstacle(
-      first?.clusterVersion ??
-        (hasHistories ? featureVersions.groupHistories : featureVersions.groups),
-    );
+    const obstacle = await this.#findObstacle(first);
     if (obstacle !== '') throw new GroupConflictError(obstacle);
     const { outcome } = await context.change(term, {
       enlist: { ...request, writeCount: writes + messages },
@@ -137,11 +127,11 @@ export class DirectoryFollower {
   }
 
   /** Returns why these nodes cannot be enlisted; empty if they can. */
-  async #findObstacle(firstVersion: number): Promise<string> {
+  async #findObstacle(first: wire.FirstGroup | undefined): Promise<string> {
     const { directory, deps } = this.#context;
     if (directory.identity !== undefined) return '';
     return (await this.#isEmpty())
-      ? findVersionObstacle(deps.machine.clusterVersion, firstVersion)
+      ? findVersionObstacle(deps.machine.clusterVersion, first?.clusterVersion ?? 0)
       : notEmpty;
   }
 

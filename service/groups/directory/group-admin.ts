@@ -1,6 +1,5 @@
 /** Adding and removing groups, on the first group's leader. */
 import { AlreadyExistsError, CatalogFullError, GroupConflictError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { MonotonicMs, Term } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import {
@@ -12,7 +11,6 @@ import {
 import { isInRegion, type GroupContext } from '../context.ts';
 import type { DirectoryWriter } from './directory-writer.ts';
 import type { GroupLinks } from '../links.ts';
-import { findVersionObstacle } from './version-ceiling.ts';
 import { ignoreFailure, reasonOf } from '../../../base/errors.ts';
 import { stopAdvice } from '../../../base/pinned-messages.ts';
 
@@ -47,10 +45,7 @@ export class GroupAdmin {
   async register(address: wire.GroupAddress, { term, deadline }: LeaderCall): Promise<void> {
     const context = this.#context;
     const { name } = address;
-    const { clusterId, identity, members, obstacle, hasHistories } = await this.describe(
-      address,
-      deadline,
-    );
+    const { clusterId, identity, members, obstacle } = await this.describe(address, deadline);
     const find = (): wire.Group | undefined => {
       const known = context.groups.find(
         (group) => group.name === name || group.clusterId === clusterId,
@@ -69,13 +64,6 @@ export class GroupAdmin {
         'these nodes are or were a group, and may hold databases; a new group needs new data directories',
       );
     if (obstacle !== '') throw new GroupConflictError(obstacle);
-    // Nodes of release 0.4.0 do not compare the versions themselves.
-    if (identity === undefined && hasHistories && !context.hasHistories)
-      throw new GroupConflictError(
-        findVersionObstacle(featureVersions.groupHistories, featureVersions.groups),
-      );
-    if (!hasHistories && context.directory.identity?.publicId !== undefined)
-      throw new GroupConflictError('these nodes must reach cluster version 4 first');
     await this.#writer.found(term);
     const number = find()?.number ?? context.directory.groups.size;
     if (number >= groupNumbersMax)

@@ -1,5 +1,5 @@
 /** Keeps a group's cluster version at or below the first group's, so that one hold there holds every group (Z-18). */
-import { featureVersions, latestClusterVersion } from '../../../api/model/index.ts';
+import { oldestClusterVersion, latestClusterVersion } from '../../../api/model/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import type { groupWire as wire } from '../../../storage/index.ts';
 import { awaitClusterVersion } from '../../kv/version-gate.ts';
@@ -10,8 +10,8 @@ const riseMsMax = 1000;
 
 export class VersionCeiling {
   readonly #context: GroupContext;
-  /** What this node last heard of the first group. No cluster has groups below the initial value. */
-  #firstVersion: number = featureVersions.groups;
+  /** What this node last heard of the first group. */
+  #firstVersion: number = oldestClusterVersion;
 
   constructor(context: GroupContext) {
     this.#context = context;
@@ -23,7 +23,7 @@ export class VersionCeiling {
   }
 
   /** Returns true if the version is news that lets this group rise. */
-  hear(firstVersion: number = featureVersions.groups): boolean {
+  hear(firstVersion: number = oldestClusterVersion): boolean {
     const { machine, onCeilingRaised } = this.#context.deps;
     const mayRise = firstVersion > Math.max(this.#firstVersion, machine.clusterVersion);
     this.#firstVersion = firstVersion;

@@ -1,15 +1,12 @@
 /** One attempt at a move, as its present sender sees it: the calls to the target, and the form of the records there. */
 import { GroupConflictError, GroupUnavailableError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Term } from '../../../base/brand.ts';
 import { KvorumError } from '../../../base/errors.ts';
 import {
   keyInSlot,
   keyInSpace,
-  knownReplacementOf,
   recordsInSlot,
   recordsInSpace,
-  resultSpaceOf,
   type ChangedKeys,
   type DatabaseRecords,
   type groupWire as wire,
@@ -32,7 +29,7 @@ export const outrun = 'the database changes faster than the target takes it';
 /** Ends a sender, but leaves the attempt to the next sender. */
 export class MovePausedError extends GroupUnavailableError {}
 
-const passingCodes: ReadonlySet<string> = new Set([
+const transientCodes: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'GROUP_UNAVAILABLE',
   'OUTCOME_UNKNOWN',
@@ -41,15 +38,14 @@ const passingCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns true if the failure says nothing against the copy that the target has. */
-export function mayPass(error: unknown): error is KvorumError {
-  return error instanceof KvorumError && passingCodes.has(error.code);
+export function isTransient(error: unknown): error is KvorumError {
+  return error instanceof KvorumError && transientCodes.has(error.code);
 }
 
 type AttemptFacts = {
   readonly term: Term;
   readonly epoch: number;
   readonly target: number;
-  readonly targetVersion: number;
   readonly records: DatabaseRecords;
   readonly changed: ChangedKeys;
   readonly slots: SlotChange;
@@ -72,14 +68,7 @@ export class Attempt {
     this.#links = links;
     this.facts = facts;
     this.#startedAt = context.deps.clock.monotonic();
-    const { catalog, clusterVersion } = context.deps.machine;
-    const { database } = facts.records;
-    const results = resultSpaceOf(catalog, database, clusterVersion);
-    // Between two older groups, the target refuses only what the source refuses.
-    const areOlder = Math.max(clusterVersion, facts.targetVersion) < featureVersions.resultSpaces;
-    this.results = areOlder
-      ? { ...results, doubtfulBefore: knownReplacementOf(catalog, database) }
-      : results;
+    this.results = context.deps.machine.catalog.slots.results.of(facts.records.database);
   }
 
   /** The target has batches of an earlier sender, whose changed keys are lost. */
@@ -100,7 +89,8 @@ export class Attempt {
         this.outage = undefined;
         return response;
       } catch (error) {
-        if (!mayPass(error) || !this.#repeatsCalls || clock.monotonic() >= giveUpAt) throw error;
+        if (!isTransient(error) || !this.#repeatsCalls || clock.monotonic() >= giveUpAt)
+          throw error;
         this.outage = error.message;
         await context.pause(retryMs);
       }
@@ -112,11 +102,10 @@ export class Attempt {
   }
 
   forTarget(writes: Writes): Writes {
-    const { records, slots, targetVersion } = this.facts;
+    const { records, slots } = this.facts;
     return recordsInSpace(recordsInSlot(writes, slots), {
       to: records.database,
       doubtfulBefore: this.results.doubtfulBefore,
-      isPlain: targetVersion < featureVersions.resultSpaces,
     });
   }
 

@@ -4,21 +4,14 @@ import type { GroupContext } from '../context.ts';
 import type { GroupLinks } from '../links.ts';
 
 const inspectMsMax = 5000;
-/** An epoch is a time in ms, except that release 0.3.0 counted epochs from 0. */
+/** An epoch is a time in ms, except that an old record may have an epoch that was counted from 0. */
 const countedEpochMax = 2 ** 32;
 
 /** A database that is coming back needs the place. */
-export function staysAside(
-  { directory, deps, hasHistories }: GroupContext,
-  database: number,
-): boolean {
-  const held = directory.ownershipOf(database);
-  const { target, forcedEpoch, movedMs } = directory.locationOf(database);
-  // Before cluster version 4 an ownership has no such time.
-  const since = !hasHistories && forcedEpoch > acquiredIn(held) ? movedMs : held.asideMs;
-  return (
-    since > 0 && deps.clock.wall() < since + deps.limits.asideMs && target !== directory.ownNumber
-  );
+export function staysAside({ directory, deps }: GroupContext, database: number): boolean {
+  const { asideMs } = directory.ownershipOf(database);
+  const isComingBack = directory.locationOf(database).target === directory.ownNumber;
+  return asideMs > 0 && deps.clock.wall() < asideMs + deps.limits.asideMs && !isComingBack;
 }
 
 /** Returns the time after which the copy lacks writes. A lost group surrenders only when it returns, which is much later. */
@@ -40,7 +33,7 @@ export async function decideOnCopy(
   held: Ownership,
 ): Promise<wire.IMoveStep | undefined> {
   const { clock, limits, machine } = context.deps;
-  const maySetAside = context.hasHistories && held.asideMs === 0;
+  const maySetAside = held.asideMs === 0;
   if (maySetAside && forcedEpoch > acquiredIn(held)) return { setAside: true };
   if (target !== context.directory.ownNumber && clock.wall() < held.sealedMs + limits.keptMs)
     return undefined;

@@ -1,14 +1,13 @@
 /** The leader's work on moves. Each database has its own worker, so one that waits for a group delays no other. */
 import { GroupConflictError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import { asSlot, type DatabaseNumber, type Slot, type Term } from '../../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../../base/errors.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { acquiredIn, toStoredRecords, type groupWire as wire } from '../../../storage/index.ts';
-import { Attempt, batchBytesMax, mayPass, stepMsMax } from './attempt.ts';
+import { Attempt, batchBytesMax, isTransient, stepMsMax } from './attempt.ts';
 import { ignoreUnlessDamage, isInRegion, type GroupContext } from '../context.ts';
 import { findNextStep, type NextStep } from './next-step.ts';
-import { clusterVersionOf, findObstacle } from '../balancing/fitness.ts';
+import { findObstacle } from '../balancing/fitness.ts';
 import { decideOnCopy, staysAside } from './kept-copy.ts';
 import type { GroupLinks } from '../links.ts';
 import { Sender } from './sender.ts';
@@ -38,7 +37,7 @@ type Failure = {
   readonly copies: number;
   readonly retryAt: number;
   /** The problem is over once another sender has advanced for a while. */
-  readonly isPassing: boolean;
+  readonly isTransient: boolean;
   /** An attempt that must not be resumed. */
   readonly failedEpoch: number | undefined;
 };
@@ -83,8 +82,8 @@ export class Mover {
     const now = this.#context.deps.clock.monotonic();
     const startedAt = this.#workers.get(database)?.startedAt ?? now;
     const advancedAt = sender?.advancedAt ?? startedAt;
-    const { problem, isPassing = false } = this.#failures.get(database) ?? {};
-    const failure = isPassing && advancedAt - startedAt > stalledMsMin ? undefined : problem;
+    const { problem, isTransient = false } = this.#failures.get(database) ?? {};
+    const failure = isTransient && advancedAt - startedAt > stalledMsMin ? undefined : problem;
     const isStalled = now - advancedAt > stalledMsMin;
     const cause = sender?.hindrance ?? failure ?? 'a group does not respond';
     return {
@@ -147,10 +146,9 @@ export class Mover {
   }
 
   #mayResume(database: DatabaseNumber): boolean {
-    const { directory, deps } = this.#context;
+    const { directory } = this.#context;
     return (
       this.#hasLeft(database) &&
-      deps.machine.clusterVersion >= featureVersions.resumedMoves &&
       this.#failures.get(database)?.failedEpoch !== directory.ownershipOf(database).epoch
     );
   }
@@ -197,8 +195,8 @@ export class Mover {
       problem,
       copies,
       retryAt: clock.monotonic() + waitMs,
-      isPassing: mayPass(error),
-      failedEpoch: mayPass(error) ? last?.failedEpoch : epoch,
+      isTransient: isTransient(error),
+      failedEpoch: isTransient(error) ? last?.failedEpoch : epoch,
     });
     if (problem !== last?.problem)
       logger.warn(
@@ -293,10 +291,7 @@ export class Mover {
     if (!hasLeft && (await context.change(term, { step })).outcome !== 'done') return;
     // A cancelled attempt is now `leaving`, so the step `resolve` aborts it on the target, and ends it.
     if (arrival === undefined) return;
-    const { outcome, slot = records.slot, targetVersion } = arrival;
-    const isResumable =
-      Math.min(targetVersion, machine.clusterVersion) >= featureVersions.resumedMoves;
-    const received = isResumable ? arrival.received : undefined;
+    const { outcome, slot = records.slot, received } = arrival;
     if (
       outcome !== 'done' ||
       (hasLeft && received === undefined) ||
@@ -305,7 +300,7 @@ export class Mover {
       throw new GroupConflictError('the attempt cannot go on, so the copy begins again');
     const slots = { from: records.slot, to: asSlot(slot) };
     await machine.followChanges(records, async (changed) => {
-      const facts = { term, epoch, target, records, changed, slots, targetVersion, received };
+      const facts = { term, epoch, target, records, changed, slots, received };
       const sender = new Sender(context, new Attempt(context, this.#links, facts));
       this.#senders.set(database, sender);
       await sender.run();
@@ -321,26 +316,26 @@ export class Mover {
   async #arrive(
     { database, epoch, target = 0, region }: wire.Residence,
     slot: Slot,
-  ): Promise<wire.GroupResponse & { readonly targetVersion: number }> {
+  ): Promise<wire.GroupResponse> {
     const context = this.#context;
     const group = context.directory.groups.get(target);
     if (group === undefined || !isInRegion(group, region))
       throw new GroupConflictError(`the target has a node outside region ${region}`);
     // The target of an interrupted move already holds a part of the database. A new check of its free space would
     // count that part twice, and could refuse a move that fits.
-    const surveyed = this.#hasLeft(database) ? undefined : await this.#requireFit(group, database);
+    if (!this.#hasLeft(database)) await this.#requireFit(group, database);
     const response = await this.#links.call(
       target,
-      { step: { database, epoch, arrive: slot }, takesAnySlot: context.hasHistories },
+      // A target of release 0.6.0 chooses a free slot only with `takesAnySlot`.
+      { step: { database, epoch, arrive: slot }, takesAnySlot: true },
       context.deadlineIn(askMsMax),
     );
     if (response.outcome === 'limit')
       throw new GroupConflictError('the target still has an earlier copy of the database');
-    return { ...response, targetVersion: surveyed ?? this.#links.knownVersionOf(target) };
+    return response;
   }
 
-  /** Returns the group's cluster version. */
-  async #requireFit(group: wire.Group, database: DatabaseNumber): Promise<number> {
+  async #requireFit(group: wire.Group, database: DatabaseNumber): Promise<void> {
     const context = this.#context;
     const { usage, disk } = context.deps;
     const target = await surveyGroup(context, this.#links, group, {
@@ -354,7 +349,6 @@ export class Mover {
     const bytes = usage.usageOf(database).size?.bytes;
     const obstacle = findObstacle(target, { source: asSource(context), bytes });
     if (obstacle !== undefined) throw new GroupConflictError(obstacle.text);
-    return clusterVersionOf(target);
   }
 
   async #clear(

@@ -9,7 +9,6 @@ import {
   groupWire as wire,
 } from '../../../storage/index.ts';
 import type { GroupContext } from '../context.ts';
-import { requirePlaceForBlobs } from '../older-groups.ts';
 
 /** Beyond these, the activation fails, and the source serves the database again. */
 const clockWaitMsMax = 1000;
@@ -18,20 +17,17 @@ const sealAgeMsMax = 60_000;
 export async function receiveStep(
   context: GroupContext,
   term: Term,
-  { step, takesAnySlot }: { readonly step: wire.MoveStep; readonly takesAnySlot: boolean },
+  step: wire.MoveStep,
 ): Promise<wire.IGroupResponse> {
   const { node, disk, machine } = context.deps;
   const storesMore = step.action === 'arrive' || step.action === 'copy';
   // An unknown step would stop every node that applies it.
   const isDecision =
-    step.action === 'activate' ||
-    step.action === 'abort' ||
-    (step.action === 'surrender' && context.hasHistories);
+    step.action === 'activate' || step.action === 'abort' || step.action === 'surrender';
   if (!storesMore && !isDecision)
     throw new GroupConflictError('the target does not know this step of a move');
   if (storesMore && (node.fullDisks.length > 0 || disk().isTight))
     throw new GroupConflictError(`group ${context.own.name} is short of disk space`);
-  requirePlaceForBlobs(context, step);
   const earlyMs = (step.activate?.sealedMs ?? 0) - context.logTime;
   // The clock may have jumped since the sender compared the clocks.
   if (step.action === 'activate' && -earlyMs > sealAgeMsMax)
@@ -39,9 +35,7 @@ export async function receiveStep(
       `group ${context.own.name} has a log clock that is far ahead of the seal`,
     );
   if (earlyMs > 0 && earlyMs <= clockWaitMsMax) await context.pause(earlyMs + 2);
-  const { outcome } = await context.change(term, {
-    step: takesAnySlot ? inFreeSlot(context, step) : step,
-  });
+  const { outcome } = await context.change(term, { step: inFreeSlot(context, step) });
   const received = describeReceived(context, step);
   return { outcome, received, slot: machine.catalog.slots.of(step.database) };
 }
@@ -54,11 +48,9 @@ function describeReceived(context: GroupContext, step: wire.MoveStep): wire.IRec
     : { batches, digest };
 }
 
-/** A leader of an earlier release would not tell a later sender of the choice, so both groups must be upgraded. */
-function inFreeSlot({ deps, hasHistories }: GroupContext, step: wire.MoveStep): wire.IMoveStep {
+function inFreeSlot({ deps }: GroupContext, step: wire.MoveStep): wire.IMoveStep {
   const { catalog } = deps.machine;
-  if (step.action !== 'arrive' || !hasHistories || !catalog.isSlotInUse(asSlot(step.arrive)))
-    return step;
+  if (step.action !== 'arrive' || !catalog.isSlotInUse(asSlot(step.arrive))) return step;
   const { database, epoch } = step;
   if (catalog.slots.ownerOf(asSlot(step.arrive)) === database) return step;
   const isTaken = (each: number): boolean =>

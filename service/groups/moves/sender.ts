@@ -26,7 +26,6 @@ import { CallWindow } from './call-window.ts';
 import { Comparison, type Position } from './comparison.ts';
 import type { GroupContext } from '../context.ts';
 import { findSkew } from '../balancing/fitness.ts';
-import { requireKeySupport } from '../older-groups.ts';
 import { asSource, offsetOf } from '../balancing/survey.ts';
 
 /** Writes wait once the copy has fallen behind them for this many batches. */
@@ -105,13 +104,11 @@ export class Sender {
   /** Resolves once the target has activated the database. After a rejection, only the target knows whether it has. */
   async run(): Promise<void> {
     try {
-      this.#requireKeySupport();
       await this.#copy();
       await this.#verify();
       if (this.#attempt.results.earlier.length > 0) await this.#sendInherited();
       await this.#requireClock();
       await this.#closeIn();
-      this.#requireKeySupport();
     } finally {
       this.#attempt.stopRepeating();
     }
@@ -305,11 +302,6 @@ export class Sender {
     // A whole window of batches would otherwise be made in one turn of the event loop.
     await this.#context.pause(0);
     await this.#copies.makeRoom();
-  }
-
-  #requireKeySupport(): void {
-    const { target, targetVersion, records } = this.#attempt.facts;
-    requireKeySupport(this.#context, records.database, { number: target, version: targetVersion });
   }
 
   /** A clock may have jumped since the attempt began. */

@@ -74,8 +74,8 @@ export class CheckIn {
     this.#logged = problem;
     const hasLeader = node.leaderTerm !== undefined || node.leadership().leader !== undefined;
     if (hasLeader && node.leaderTerm === undefined) this.#hasLeaderAsked = true;
-    // A follower leaves the asking to its leader, if that can commit the response.
-    if (term === undefined && hasLeader && this.#context.hasHistories) return;
+    // A follower leaves the asking to its leader, which can commit the response.
+    if (term === undefined && hasLeader) return;
     const isUrgent = term !== undefined && !this.#hasLeaderAsked && this.#askedIn !== term;
     if (!isUrgent && clock.monotonic() < this.#askedAt + intervalMs) return;
     this.#askedAt = clock.monotonic();

@@ -67,8 +67,6 @@ export async function relist(
   request: wire.Merge,
 ): Promise<'dropped' | 'done'> {
   const { machine, logger } = context.deps;
-  if (!context.hasHistories)
-    throw new GroupConflictError('the first group must reach cluster version 4 first');
   context.requireTerm(term);
   const records = fromStoredRecords(request.records);
   const [database] = databasesIn(records);

@@ -20,7 +20,7 @@ export function publicIdOf(identity: wire.GroupIdentity | undefined): string | u
 /** Returns the record that has replaced or removed the caller, if this node knows of one. */
 export function findSuccessorOf(
   { directory, deps }: GroupContext,
-  { caller, to, rootId, publicId = rootId }: wire.GroupRequest,
+  { caller, to, rootId, publicId }: wire.GroupRequest,
 ): wire.Group | undefined {
   const { identity, groups } = directory;
   // A restored group may be a test copy of production, so it must not tell a caller to stop.
@@ -39,7 +39,7 @@ export async function yieldToSuccessor(context: GroupContext, term: Term): Promi
   if (successor.clusterId === deps.clusterId) {
     const records = toStoredRecords(new Map([groupRecordOf(successor)]));
     await context.change(term, { mirror: { records } });
-  } else if (context.hasHistories) await context.change(term, { replaced: successor });
+  } else await context.change(term, { replaced: successor });
 }
 
 /** Fences the first group if another group knows of a change that it has lost. Does nothing on any other node than its leader. */
@@ -48,7 +48,7 @@ export async function checkWitness(
   witness: Partial<wire.Witness>,
 ): Promise<void> {
   const { term, directory } = context;
-  if (term === undefined || !context.hasHistories || context.awaitsEnlistment) return;
+  if (term === undefined || context.awaitsEnlistment) return;
   // A new group has no identity either, and the first group calls it.
   if (directory.identity === undefined && (witness.group?.number ?? 0) === 0) return;
   if (!provesStale(directory, witness)) return;

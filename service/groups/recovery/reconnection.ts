@@ -5,7 +5,6 @@ import { withFacts } from '../../../base/errors.ts';
 import { followsAnother, stopAdvice } from '../../../base/pinned-messages.ts';
 import { generationOf, hasWritten, type groupWire as wire } from '../../../storage/index.ts';
 import type { GroupContext } from '../context.ts';
-import { copyDirectory } from '../directory/directory-copy.ts';
 import { mergeDirectory } from './directory-merge.ts';
 import type { DirectoryWriter } from '../directory/directory-writer.ts';
 import type { GroupAdmin, LeaderCall } from '../directory/group-admin.ts';
@@ -16,7 +15,6 @@ import { checkWitness, publicIdOf } from './fencing.ts';
 type Found = {
   readonly group: wire.Group;
   readonly identity: wire.GroupIdentity;
-  readonly hasHistories: boolean;
 };
 
 export class Reconnection {
@@ -128,25 +126,13 @@ export class Reconnection {
     taken: readonly number[],
   ): Promise<void> {
     const context = this.#context;
-    if (context.hasHistories) {
-      await checkWitness(context, { version });
-      const source = {
-        callee: addressOf(group),
-        version,
-        wasRemoved: group.isRemoved,
-        isNewest: version > Math.max(0, ...taken),
-      };
-      return await mergeDirectory(context, this.#links, call.term, source);
-    }
-    if (context.isolation !== 'detached')
-      throw new GroupConflictError(
-        `group ${group.name} has a newer directory; upgrade the first group to cluster version 4, or recover it`,
-      );
-    const removed = [...context.directory.groups.values()].filter(({ isRemoved }) => isRemoved);
-    await copyDirectory(context, this.#links, call.term, addressOf(group));
-    for (const each of context.groups)
-      if (removed.some(({ number }) => number === each.number))
-        await this.#writer.updateGroup(call.term, each, { isRemoved: true });
+    await checkWitness(context, { version });
+    await mergeDirectory(context, this.#links, call.term, {
+      callee: addressOf(group),
+      version,
+      wasRemoved: group.isRemoved,
+      isNewest: version > Math.max(0, ...taken),
+    });
   }
 
   #listingOf({ number, clusterId, members }: wire.Group, wasReplaced: boolean): wire.IGroup {
@@ -167,13 +153,11 @@ export class Reconnection {
     const { directory, deps } = this.#context;
     const { rootId, publicId, isDetached } = directory.identity ?? {};
     if (isDetached !== true) return { rootId, publicId };
-    const mayRegainGroups = directory.groups.size > 1 && this.#context.hasHistories;
+    const mayRegainGroups = directory.groups.size > 1;
     if (found.length === 0 && !mayRegainGroups) return { rootId: deps.clusterId };
     const survivor = found.find(({ identity }) => !identity.isDetached);
     if (survivor !== undefined) return { rootId, publicId: survivor.identity.publicId };
-    return found.every(({ hasHistories }) => hasHistories)
-      ? { rootId, publicId: deps.clusterId }
-      : { rootId };
+    return { rootId, publicId: deps.clusterId };
   }
 
   /** Rejects at the deadline. */
@@ -185,7 +169,7 @@ export class Reconnection {
     const owns = async (group: number | undefined, database: DatabaseNumber): Promise<boolean> =>
       groups.some(({ number }) => number === group) &&
       (await ask(group ?? 0, { inspect: database })).inspection?.isOwner === true;
-    const doubts = await Promise.all([
+    const unsettled = await Promise.all([
       ...groups.map(async ({ number }) => {
         const { report } = await ask(number, { report: true });
         return report?.mustSurrender === true || (report?.version ?? 0) < version;
@@ -195,7 +179,7 @@ export class Reconnection {
           (await owns(target, database)) && (await owns(group, database)),
       ),
     ]);
-    return doubts.includes(true) || directory.changeCount !== changeCount;
+    return unsettled.includes(true) || directory.changeCount !== changeCount;
   }
 
   async #find(
@@ -206,7 +190,7 @@ export class Reconnection {
     const given = groups.find((each) => each.name === group.name);
     const { name, peerAddresses } = given ?? addressOf(group);
     const nodes = `the nodes at ${peerAddresses.join(', ')}`;
-    const { clusterId, identity, members, follows, hasHistories } = await this.#admin.describe(
+    const { clusterId, identity, members, follows } = await this.#admin.describe(
       { name, peerAddresses },
       deadline,
     );
@@ -234,6 +218,6 @@ export class Reconnection {
         );
       await this.#admin.requireLost(group);
     }
-    return { group: { ...group, clusterId, members }, identity, hasHistories };
+    return { group: { ...group, clusterId, members }, identity };
   }
 }

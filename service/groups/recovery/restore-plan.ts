@@ -1,12 +1,10 @@
 /** Chooses the group for a restore, and refuses a restore that could not finish. Pure. */
 import { GroupConflictError, GroupNotFoundError, NoLeaderError } from '../../../api/index.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import { withFacts } from '../../../base/errors.ts';
 import { isError } from '../../../base/realms.ts';
 import { awaitsRestore, findLoadShortage } from '../../../storage/index.ts';
 import { isInRegion } from '../context.ts';
 import { clusterVersionOf, type SurveyedGroup } from '../balancing/fitness.ts';
-import { lacksSupport } from '../older-groups.ts';
 import { chooseGroup } from '../balancing/plan.ts';
 import type { Survey } from '../balancing/projection.ts';
 import { findOwnerless } from '../balancing/survey.ts';
@@ -19,14 +17,11 @@ type RestoreNeeds = {
   readonly region: string;
   readonly bytes: number;
   readonly force: boolean;
-  /** An issuer of the database has rules (U-9). */
-  readonly hasClaimRules?: boolean;
 };
 
 type RestorePlan = {
   readonly group: string;
   readonly region: string;
-  readonly isDirect: boolean;
   readonly isLost: boolean;
   readonly clusterVersion: number;
 };
@@ -72,28 +67,11 @@ function planIn(group: SurveyedGroup, first: SurveyedGroup, needs: Needs): Resto
     return new NoLeaderError(
       `${group.problem}. If the group is lost for good, first run "kvorum group remove ${group.name} --force"`,
     );
-  const lowest = Math.min(clusterVersionOf(first), clusterVersionOf(group));
-  const isDirect = lowest >= featureVersions.placedLoads;
-  const older = [first, group].find(({ report }) => report?.restoresLost !== true);
-  if (isLost && needs.replaces && older !== undefined)
-    return new GroupConflictError(
-      `group ${older.name} runs an older release, which would serve the database empty until it is restored. Finish the upgrade, or accept that with "kvorum db move --empty"`,
-    );
-  if (needs.replaces && needs.hasClaimRules && clusterVersionOf(group) < featureVersions.claimRules)
-    return lacksSupport('claim rules', featureVersions.claimRules, group.name);
   const state = findStateObstacle(group, boundTo);
   if (state) return new GroupConflictError(`group ${group.name} ${state}`);
-  const detour = `below cluster version ${featureVersions.placedLoads} a restore passes through group ${first.name}, which`;
-  const refusal =
-    findRefusal(group, `group ${group.name}`, needs) ??
-    (isDirect ? undefined : findRefusal(first, detour, needs));
-  if (refusal !== undefined) return refusal;
-  const region = boundTo ?? (isDirect && isInRegion(group, needs.region) ? needs.region : '');
-  // A new database need not pay for a move that nobody has asked for.
-  const staysInFirst = !isDirect && !needs.replaces && needs.group === '';
-  return staysInFirst
-    ? { group: first.name, isDirect, isLost, region, clusterVersion: clusterVersionOf(first) }
-    : { group: group.name, isDirect, isLost, region, clusterVersion: lowest };
+  const region = boundTo ?? (isInRegion(group, needs.region) ? needs.region : '');
+  const clusterVersion = Math.min(clusterVersionOf(first), clusterVersionOf(group));
+  return findRefusal(group, needs) ?? { group: group.name, isLost, region, clusterVersion };
 }
 
 function findStateObstacle(group: SurveyedGroup, region = ''): string | undefined {
@@ -106,15 +84,16 @@ function findStateObstacle(group: SurveyedGroup, region = ''): string | undefine
 
 function findRefusal(
   group: SurveyedGroup,
-  subject: string,
   { bytes, region, boundTo = '', force }: Needs,
 ): Error | undefined {
   const left = [region, boundTo].find((each) => !isInRegion(group, each));
   if (left !== undefined && !force) {
-    const message = `${subject} has a node outside region ${left}, in which the database must stay. To accept that, pass --force`;
+    const message = `group ${group.name} has a node outside region ${left}, in which the database must stay. To accept that, pass --force`;
     return withFacts(new GroupConflictError(message), { reason: 'OUTSIDE_REGION' });
   }
   const { diskBytes = 0, diskFreeBytes = 0 } = group.report ?? {};
   const shortage = diskBytes === 0 ? undefined : findLoadShortage(bytes, diskFreeBytes, diskBytes);
-  return shortage === undefined ? undefined : new GroupConflictError(`${subject} ${shortage}`);
+  return shortage === undefined
+    ? undefined
+    : new GroupConflictError(`group ${group.name} ${shortage}`);
 }

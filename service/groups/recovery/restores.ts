@@ -1,7 +1,6 @@
 /** What the leader of a group does for a restore into that group (Z-19, Z-20). */
 import { GroupConflictError, GroupUnavailableError } from '../../../api/index.ts';
 import { loadExpiresAt } from '../../../api/model/index.ts';
-import type { Term } from '../../../base/brand.ts';
 import {
   databaseKey,
   findLoadShortage,
@@ -9,12 +8,11 @@ import {
   type Writes,
 } from '../../../storage/index.ts';
 import type { GroupContext } from '../context.ts';
-import { separateClaimOf } from '../older-groups.ts';
 
 /** More than a load writes between two measurements of the disk. */
 const marginBytes = 16 * 1024 * 1024;
 
-/** An older command does not check the space first. Its load must fail before the writes of other databases do. */
+/** The disk may fill after a restore was planned. The load must then fail before the writes of other databases do. */
 export function requireSpaceToLoad({ deps, own }: GroupContext): void {
   const { isTight, freeBytes, totalBytes } = deps.disk();
   if (isTight && findLoadShortage(marginBytes, freeBytes, totalBytes) !== undefined)
@@ -43,18 +41,4 @@ export function withoutOwnLoads({ deps, directory }: GroupContext, changes: Writ
   if (staged.size === 0 || directory.ownNumber === 0) return changes;
   const own = new Set(Array.from(staged.keys(), (number) => databaseKey(number)));
   return new Map([...changes].filter(([key, record]) => record !== undefined || !own.has(key)));
-}
-
-/** A separate claim is proposed in the same turn, so no write comes between. */
-export async function commitSwap(
-  context: GroupContext,
-  term: Term,
-  swap: wire.SwapData,
-): Promise<string> {
-  const step = separateClaimOf(context, swap);
-  const [, { outcome }] = await Promise.all([
-    step === undefined ? Promise.resolve() : context.change(term, { step }),
-    context.change(term, { swap }),
-  ]);
-  return outcome;
 }

@@ -122,12 +122,6 @@ describe('a write whose response is lost', () => {
     });
     expect(seen).toEqual(['OUTCOME_UNKNOWN unknown']);
   });
-
-  test.each(['2a', '2b'])('is not repeated if %s runs 0.3.0', async (name) => {
-    world.node(name).isOld = true;
-    expect(await interrupt('commit', undefined, 10_000)).toEqual(['OUTCOME_UNKNOWN unknown']);
-    expect([first.calls.length, second.calls.length]).toEqual([1, 0]);
-  });
 });
 
 describe('sessions', () => {
@@ -220,11 +214,6 @@ describe('a node that is not ready', () => {
     await world.clock.advance(500);
     expect(seen).toEqual(['old', 'new']);
   });
-
-  test('is known by its lack of a leader if it runs 0.3.0', async () => {
-    Object.assign(first, { isOld: true, leader: undefined });
-    expect(await world.ask('read')).toEqual(['2b']);
-  });
 });
 
 describe('TOO_STALE', () => {
@@ -261,16 +250,21 @@ test.each<[string, boolean, (call: { cancel(): void }) => unknown]>([
   expect(first.calls).toMatchObject([{ isCancelled: true, isLost }]);
 });
 
-test.each([false, true])(
-  'the owner learns that a slow client reads; it runs 0.3.0: %s',
-  async (isOld) => {
-    Object.assign(first, { isOld, handle: emit('large') });
-    const { call } = world.call('feed', { reads: false });
-    call.client = { isReading: true };
-    await world.clock.advance(listStallMs);
-    expect(first.calls[0]?.isReading).toBe(!isOld);
-    call.client = { isReading: false };
-    await world.clock.advance(listStallMs);
-    expect(first.calls[0]?.isReading).toBe(false);
-  },
-);
+test.each([
+  [6, 'UPGRADE_REQUIRED not-applied'],
+  [7, '2a'],
+])('a method of version 7, on a node of version %i, gives: %s', async (latestVersion, result) => {
+  first.latestVersion = latestVersion;
+  expect(await world.ask('newer')).toEqual([result]);
+});
+
+test('the owner learns that a slow client reads', async () => {
+  first.handle = emit('large');
+  const { call } = world.call('feed', { reads: false });
+  call.client = { isReading: true };
+  await world.clock.advance(listStallMs);
+  expect(first.calls[0]?.isReading).toBe(true);
+  call.client = { isReading: false };
+  await world.clock.advance(listStallMs);
+  expect(first.calls[0]?.isReading).toBe(false);
+});

@@ -26,11 +26,12 @@ const writes = new Map<string, Repetition | undefined>([
   ['write', undefined],
   ['commit', 'inSession'],
   ['once', 'asIs'],
+  ['newer', 'asIs'],
 ]);
 
-function withoutNewFields(bytes: Uint8Array): Uint8Array {
-  const { frames, credit, leader, isStopping } = RelayMessage.decode(bytes);
-  return RelayMessage.encode({ frames, credit, leader, isStopping }).finish();
+function withVersion(bytes: Uint8Array, latestClusterVersion: number | undefined): Uint8Array {
+  if (latestClusterVersion === undefined) return bytes;
+  return RelayMessage.encode({ ...RelayMessage.decode(bytes), latestClusterVersion }).finish();
 }
 
 export class RelayNode {
@@ -41,8 +42,8 @@ export class RelayNode {
   leader: string | undefined;
   isDown = false;
   isReady = true;
-  /** It says only what a node of 0.3.0 does. */
-  isOld = false;
+  /** The highest cluster version that it reports, if not that of this build. */
+  latestVersion: number | undefined;
   openSession: () => Promise<number>;
   /** It receives nothing, but its streams stay open. */
   isDeaf = false;
@@ -105,6 +106,7 @@ export class RelayNode {
         repetitionOf: () => writes.get(path),
         reportsAbsence: (response) => Buffer.from(response).toString() === 'gone',
         isLongLived: path !== 'read' && !writes.has(path),
+        feature: path === 'newer' ? { name: 'this', version: 7 } : undefined,
         isResumable: path === 'watch',
       });
     }
@@ -186,8 +188,7 @@ export class World {
       handlers.onEnd({ kind: 'lost', reason: 'connection lost' });
     };
     const session = node.relay.accept({
-      write: (bytes) =>
-        later(() => handlers.onMessage(node.isOld ? withoutNewFields(bytes) : bytes)),
+      write: (bytes) => later(() => handlers.onMessage(withVersion(bytes, node.latestVersion))),
       end,
     });
     const receive = (bytes: Uint8Array): void => {

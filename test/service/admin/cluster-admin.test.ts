@@ -32,7 +32,6 @@ function setUp(
       node,
       clock,
       requiredVersion: () => 2,
-      clusterVersion: () => 2,
       hello: async (address) => {
         await Promise.resolve();
         helloCalls.push(address);
@@ -179,14 +178,9 @@ describe('a new node that asks to join', () => {
     });
   });
 
-  test('is refused if its election timeout differs, even if it was already added', async () => {
-    for (const current of [three, withLearner]) {
-      const { node, admin } = setUp(current);
-      const refusal = admin.join({ ...request, electionTimeoutMs: 900 });
-      await expect(refusal).rejects.toThrow(PeerRefusedError);
-      await expect(refusal).rejects.toThrow("is 500 ms, but the node's is 900 ms");
-      expect(node.changes).toEqual([]);
-    }
+  test('may have another election timeout (Q-13)', async () => {
+    const joined = await setUp(withLearner).admin.join({ ...request, electionTimeoutMs: 900 });
+    expect(joined.kind).toBe('joined');
   });
 
   test('is refused if it does not support the cluster version', async () => {
@@ -366,12 +360,6 @@ describe('adding a node', () => {
       new PeerProtocolError('x'),
       'INVALID_REQUEST',
       'not the peer port of a node',
-    ],
-    [
-      'a node with another election timeout',
-      peerInfo(4, { electionTimeoutMs: 900 }),
-      'INVALID_REQUEST',
-      "n4: the cluster's election timeout is 500 ms, but the node's is 900 ms",
     ],
     [
       'a node of an old build',

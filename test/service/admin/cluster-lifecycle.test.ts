@@ -24,7 +24,6 @@ async function start(options: { readonly voters: number; readonly spares: number
       node,
       clock,
       requiredVersion: () => 2,
-      clusterVersion: () => 2,
       hello: async (address) => await Promise.resolve(infoAt(address)),
     },
   );

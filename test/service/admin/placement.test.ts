@@ -26,7 +26,6 @@ const placed: Membership = {
 function setUpAdmin(current = placed) {
   const clock = new ManualClock();
   const node = new FakeAdminNode(current);
-  const state = { version: 2 };
   const admin = new ClusterAdmin(
     { nodeId: nodeId(1), clusterId: clusterA, electionTimeoutMs: 500 },
     {
@@ -34,7 +33,6 @@ function setUpAdmin(current = placed) {
       clock,
       hello: async () => await Promise.reject(new Error('not called')),
       requiredVersion: () => 2,
-      clusterVersion: () => state.version,
     },
   );
   /** Resolves to the result or the error. */
@@ -47,7 +45,7 @@ function setUpAdmin(current = placed) {
     await clock.advance(2000);
     return await end;
   };
-  return { clock, node, state, set };
+  return { clock, node, set };
 }
 
 describe('setting the placement', () => {
@@ -76,24 +74,14 @@ describe('setting the placement', () => {
     expect(await set(lists, true)).toMatchObject({ membershipIndex: 9 });
   });
 
-  test('is refused at cluster version 1, even if it is forced', async () => {
-    const { node, state, set } = setUpAdmin();
-    state.version = 1;
-    expect(await set({ leaderRegions: ['us'] }, true)).toMatchObject({ code: 'UPGRADE_REQUIRED' });
-    expect(node.changes).toEqual([]);
-  });
-
-  test('waits for a new cluster to raise its version and record its regions', async () => {
-    const { clock, node, state, set } = setUpAdmin(unplaced);
-    state.version = 1;
-    clock.after(200, () => void (state.version = 2));
+  test('waits for a new cluster to record its regions', async () => {
+    const { clock, node, set } = setUpAdmin(unplaced);
     clock.after(1200, () => node.set({ membership: placed }));
     expect(await set({ leaderRegions: ['us'] })).toMatchObject({ membershipIndex: 9 });
   });
 
   test('sends the caller to the leader first', async () => {
-    const { node, state, set } = setUpAdmin();
-    state.version = 1;
+    const { node, set } = setUpAdmin();
     node.set({ role: 'follower' });
     expect(await set({ leaderRegions: ['us'] })).toMatchObject({ code: 'NOT_LEADER' });
   });
@@ -102,18 +90,16 @@ describe('setting the placement', () => {
 function setUpKeeper() {
   const role: { leaderTerm: Term | undefined } = { leaderTerm: asTerm(3) };
   const node = Object.assign(new FakeAdminNode(placed), role);
-  const state = { version: 2 };
   const audited: unknown[] = [];
   const keeper = new LocationKeeper({
     node: () => node,
     membership: () => node.status().membership,
-    clusterVersion: () => state.version,
     audit: { record: (action) => void audited.push(action.arguments) },
     onFatal: (error) => {
       throw error;
     },
   });
-  return { node, state, audited, keeper };
+  return { node, audited, keeper };
 }
 
 const settle = async (): Promise<void> => await new ManualClock().run();
@@ -141,12 +127,9 @@ describe('an announced location', () => {
     ]);
   });
 
-  test('is ignored from a non-member, at cluster version 1, and on a follower', async () => {
-    const { node, state, keeper } = setUpKeeper();
+  test('is ignored from a non-member, and on a follower', async () => {
+    const { node, keeper } = setUpKeeper();
     keeper.onAnnounced(nodeId(9), { region: 'eu' });
-    state.version = 1;
-    keeper.onAnnounced(nodeId(3), { region: 'eu' });
-    state.version = 2;
     node.leaderTerm = undefined;
     keeper.onAnnounced(nodeId(3), { region: 'eu' });
     await settle();

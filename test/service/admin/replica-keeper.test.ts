@@ -19,10 +19,9 @@ function startKeeper() {
   );
   node.next = membership({ voters: [1, 2], learners: { 3: learner } });
   const world = {
-    version: 2,
     isConfirmed: true,
     /** Who responds at each address. */
-    hosts: new Map<string, { readonly number: number; readonly version?: number }>(),
+    hosts: new Map<string, { readonly number: number }>(),
   };
   const ticket = { kind: 'readIndex', term: asTerm(3), readIndex: asLogIndex(100) } as const;
   const keeper = new ReplicaKeeper(
@@ -33,11 +32,10 @@ function startKeeper() {
           requestRead: (settle: (given?: typeof ticket) => void) =>
             settle(world.isConfirmed ? ticket : undefined),
         }),
-      clusterVersion: () => world.version,
       hello: async (address) => {
         const host = await Promise.resolve(world.hosts.get(address));
         if (host === undefined) throw new PeerUnreachableError('no response');
-        return { nodeId: nodeId(host.number), maxClusterVersion: host.version ?? 2 };
+        return { nodeId: nodeId(host.number) };
       },
       clock,
       audit: { record: () => undefined },
@@ -133,15 +131,6 @@ test('a new node displaces a dead replica, but neither a live one nor a learner'
   world.hosts.set('h4:4514', { number: 9 });
   await join(4);
   expect(removals()).toEqual([[nodeId(4)]]);
-});
-
-test('at cluster version 1, a replica waits unless a member keeps the version there', async () => {
-  const { world, join } = startKeeper();
-  world.version = 1;
-  await expect(join(9)).rejects.toThrow(PeerUnreachableError);
-  world.hosts.set('h2:4514', { number: 2, version: 1 });
-  await expect(join(9)).rejects.toThrow(PeerRefusedError);
-  await expect(join(9)).rejects.toThrow('need cluster version 2, but n2 allows only 1');
 });
 
 test("replicas that come and go do not outdate an operator's view of the membership", () => {

@@ -366,8 +366,8 @@ describe('a steady leader', () => {
 });
 
 /** Returns a node whose target also holds five later writes of its own copy. It has not reached the store yet. */
-async function putBack({ version = 3, laterMs = 5000, everyMs = hourMs } = {}) {
-  const start = async () => await BackupNode.start({ everyMs, keepMs: 5000 }, {}, version);
+async function putBack({ laterMs = 5000, everyMs = hourMs } = {}) {
+  const start = async () => await BackupNode.start({ everyMs, keepMs: 5000 }, {}, 6);
   const [copy, node] = [await start(), await start()];
   copy.failOver();
   copy.write(5);
@@ -416,14 +416,6 @@ describe('a cluster that was put back', () => {
     node.failOver();
     await node.writeFor(2);
     expect([node.backup.status?.history, node.newestHistory]).toEqual([3, 3]);
-  });
-
-  test('reports it and changes nothing before cluster version 3', async () => {
-    const { node, abandoned } = await putBack({ version: 2, everyMs: 3000 });
-    node.store = 'up';
-    await node.writeFor(40);
-    expect(node.backup.status?.problem?.message).toContain('another history');
-    expect(node.objects).toEqual(abandoned);
   });
 });
 

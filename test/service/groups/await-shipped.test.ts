@@ -3,7 +3,7 @@ import { asMonotonicMs } from '../../../base/brand.ts';
 import { GroupWorld } from './group-world.ts';
 
 test('a node learns which other groups have not shipped their last commits', async () => {
-  const world = await GroupWorld.open(3, 7);
+  const world = await GroupWorld.open(3);
   const ask = async () => {
     const reasons = world.g2.groups.catalog.awaitShipped(
       asMonotonicMs(world.clock.monotonic() + 1000),

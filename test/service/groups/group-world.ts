@@ -1,5 +1,6 @@
 /** Groups of one node each, whose commands commit at once. The simulator has the real Raft. */
 import { DatabaseMovingError } from '../../../api/index.ts';
+import { latestClusterVersion, oldestClusterVersion } from '../../../api/model/index.ts';
 import { silentLogger } from '../../../base/logger.ts';
 import { Scheduler } from '../../../base/scheduler.ts';
 import { groupDefaults, Groups } from '../../../service/index.ts';
@@ -16,6 +17,17 @@ export const uuidOf = (name) =>
   `00000000-0000-4000-8000-${Buffer.from(name).toString('hex').padEnd(12, '0')}`;
 
 export const asideMs = 3_600_000;
+
+/** A node runs no job below the oldest version. Here it does, so that the old rules of apply leave their records. */
+function asRisen(machine) {
+  if (machine.clusterVersion >= oldestClusterVersion) return machine;
+  return new Proxy(machine, {
+    get: (_, name) => {
+      if (name === 'clusterVersion') return Math.max(machine[name], oldestClusterVersion);
+      return typeof machine[name] === 'function' ? machine[name].bind(machine) : machine[name];
+    },
+  });
+}
 
 class TestGroup {
   isDown = false;
@@ -50,7 +62,8 @@ class TestGroup {
   }
 
   start(joins?) {
-    const { world, name, machine, clusterId } = this;
+    const { world, name, clusterId } = this;
+    const machine = asRisen(this.machine);
     const { clock } = world;
     const onFatal = (error) => world.failures.push(error);
     const gateway = {
@@ -211,9 +224,9 @@ export class GroupWorld {
   all = [];
 
   /** Of the groups that start from now on. */
-  version = 4;
+  version = latestClusterVersion;
 
-  static async open(count = 2, version = 4) {
+  static async open(count = 2, version = latestClusterVersion) {
     const world = Object.assign(new GroupWorld(), { version });
     for (let number = 1; number <= count; number += 1) {
       const { name } = await world.start(`g${number}`);

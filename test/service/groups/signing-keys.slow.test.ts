@@ -12,7 +12,7 @@ const removalOf = (number, database) => ({
 });
 const idsIn = ({ machine }, database) =>
   machine.catalog.signingKeysOf(database).map(({ id }) => id);
-const upgrade = (group) => group.apply({ kind: 'raiseClusterVersion', term, version: 4 });
+const upgrade = (group) => group.apply({ kind: 'raiseClusterVersion', term, version: 6 });
 
 test('a change is acknowledged once the owner has it, and a later owner takes it first (Z-12)', async () => {
   const world = await GroupWorld.open(3);
@@ -32,18 +32,18 @@ test('a change is acknowledged once the owner has it, and a later owner takes it
   expect(idsIn(g3, shop)).toEqual(['key2']);
 });
 
-test('a group gets the keys, and their database, only with cluster version 4', async () => {
+test('a group that passed over keys at cluster version 3 gets them after its upgrade', async () => {
   const world = await GroupWorld.open(2, 3);
   const { g1, g2 } = world;
-  const [shop, blog] = [await world.create('shop', 'g1'), await world.create('blog', 'g2')];
+  const shop = await world.create('shop', 'g1');
   upgrade(g1);
   g1.apply(signingKeyOf(1, shop));
-  await expect(g2.write(signingKeyOf(2, blog))).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' });
-  await g1.administer({ move: { database: shop, group: 'g2' } });
-  await world.pass(2000);
-  expect([world.ownersOf(shop), idsIn(g2, shop)]).toEqual([['g1'], []]);
+  world.afterCall = (_, { pulled }) => pulled && (pulled.keyRingCount = undefined);
+  await world.until(() => g2.directory.version === g1.directory.version);
+  expect(idsIn(g2, shop)).toEqual([]);
+  world.afterCall = undefined;
   upgrade(g2);
-  await world.until(() => g2.directory.serves(shop));
+  await world.pass(2000);
   expect(idsIn(g2, shop)).toEqual(['key1']);
 });
 

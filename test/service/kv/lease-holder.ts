@@ -134,7 +134,8 @@ export class LeaseHolder {
       },
       requestRead: (settle) => {
         if (this.onWait === 'hang') return;
-        if (!this.isApplyBlocked || settle.mayPass !== true) this.applyUpTo(this.#logEnd);
+        if (!this.isApplyBlocked || settle.mayReadBeforeApply !== true)
+          this.applyUpTo(this.#logEnd);
         settle(this.#ticket('readIndex'));
       },
       holds: ({ kind }) => kind === 'readIndex' || this.isConfirmed,

@@ -54,24 +54,16 @@ test('cancel follows a message that a retry moves behind other pages meanwhile',
   expect((await call('Stats')).queues).toMatchObject([{ messages: 2000 }]);
 });
 
-test.each([
-  { version: 4, earlierPages: 0 },
-  { version: 5, earlierPages: 2 },
-])(
-  'cancel follows a message that is retried before log time reaches it, at cluster version $version',
-  async ({ version, earlierPages }) => {
-    await raiseVersion(node.kv, version);
-    await node.enqueue(['moves'], { delayMs: 60_000 });
-    // Only the leader's clock has reached the due time.
-    node.kv.clock.wallOffsetMs += 60_000;
-    const [first] = (await call('Receive')).messages;
-    node.kv.clock.wallOffsetMs -= 60_000;
-    for (let page = 0; page < earlierPages; page++)
-      await node.enqueue(thousand, { delayMs: 30_000 });
-    beforeNextWrite(() => call('Settle', { settle: { reject: [first?.delivery] } }));
-    expect(await call('Cancel', { id: first?.id })).toEqual({ cancelled: true });
-  },
-);
+test('cancel follows a message that is retried before log time reaches it', async () => {
+  await node.enqueue(['moves'], { delayMs: 60_000 });
+  // Only the leader's clock has reached the due time.
+  node.kv.clock.wallOffsetMs += 60_000;
+  const [first] = (await call('Receive')).messages;
+  node.kv.clock.wallOffsetMs -= 60_000;
+  for (let page = 0; page < 2; page++) await node.enqueue(thousand, { delayMs: 30_000 });
+  beforeNextWrite(() => call('Settle', { settle: { reject: [first?.delivery] } }));
+  expect(await call('Cancel', { id: first?.id })).toEqual({ cancelled: true });
+});
 
 test('a slow purge resumes on another node, and spares later messages and other queues', async () => {
   await node.enqueue(thousand);

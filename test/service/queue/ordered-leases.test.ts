@@ -156,20 +156,6 @@ test('a consumer that resumes with a longer lease keeps that one', async () => {
   expect(other.texts).toEqual([]);
 });
 
-test('a lease from before the upgrade enters the log with cluster version 5', async () => {
-  node = await QueueNode.start();
-  await raiseVersion(node.kv, 4);
-  await node.enqueue(['paid'], order);
-  const { lastApplied } = node.kv.machine;
-  expect((await receive()).texts).toEqual(['paid']);
-  await advance(500);
-  expect(node.kv.machine.lastApplied).toBe(lastApplied);
-  await raiseVersion(node.kv, 5);
-  await advance(200);
-  changeLeader();
-  expect((await receive()).texts).toEqual([]);
-});
-
 test('an unordered message needs no log entry, and the ordered messages of a turn share one', async () => {
   await node.enqueue(['plain']);
   const before = node.kv.machine.lastApplied;

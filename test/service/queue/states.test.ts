@@ -76,17 +76,14 @@ test('a new leader says only what consumers have reported', async () => {
   expect(await states()).toEqual(['running', 'due']);
 });
 
-test.each(['older', 'silent', 'unreachable'])('peek works if the leader is %s', async (kind) => {
+test.each(['silent', 'unreachable'])('peek works if the leader is %s', async (kind) => {
   await node.enqueue(['a']);
   await node.enqueue(['b'], { delayMs: 60_000 });
-  vi.spyOn(node.dispatcher, 'open').mockImplementation(({ onEvent }) =>
+  vi.spyOn(node.dispatcher, 'open').mockImplementation(() =>
     kind === 'unreachable'
       ? undefined
       : {
-          send: ([first]) => {
-            if (kind === 'older' && first?.kind === 'extend')
-              onEvent({ kind: 'extended', request: first.request, failed: [] });
-          },
+          send: () => undefined,
           close: () => undefined,
         },
   );

@@ -10,7 +10,7 @@ function open(failure?: Error, intervalMs = readReportMs) {
   const unreported = new Map([[1, 5]]);
   const gateway = {
     leaderAddress: 'g:1' as string | undefined,
-    state: { clusterVersion: 3, isLive: () => true },
+    state: { isLive: () => true },
     reads: { unreported },
     write: async (command: ClientCommand): Promise<CommandResult> => {
       sent.push(command);
@@ -34,10 +34,9 @@ test.each([
   expect(sent).toEqual(Array.from({ length: count }, () => report));
 });
 
-test('a stop reports once, unless there is no leader, the version is too low or reports are off', async () => {
-  const nodes = [open(), open(), open(), open(undefined, 0)] as const;
+test('a stop reports once, unless there is no leader or reports are off', async () => {
+  const nodes = [open(), open(), open(undefined, 0)] as const;
   nodes[1].gateway.leaderAddress = undefined;
-  nodes[2].gateway.state.clusterVersion = 2;
   for (const { reporter } of [...nodes, ...nodes]) await reporter.stop();
-  expect(nodes.map(({ sent }) => sent.length)).toEqual([1, 0, 0, 0]);
+  expect(nodes.map(({ sent }) => sent.length)).toEqual([1, 0, 0]);
 });

@@ -122,20 +122,16 @@ test('a failed database call gives the reason', async () => {
   await expect(makeToken(1, { database: 'nope' })).rejects.toThrow(DatabaseNotFoundError);
   await expect(revoke(1)).rejects.toThrow(TokenNotFoundError);
   fixture.catalog = new Catalog({ databasesMax: 0, tokensMax: 0 });
-  fixture.clusterVersion = 4;
+  fixture.clusterVersion = 6;
   await expect(create('b')).rejects.toThrow(CatalogFullError);
   await expect(makeToken(1)).rejects.toThrow(CatalogFullError);
 });
 
-test('a cluster that was full before its upgrade creates an admin token once it has shares', async () => {
+test('a full database leaves room for an admin token', async () => {
   fixture.catalog = new Catalog({ tokensMax: 1 });
+  fixture.clusterVersion = 6;
   fixture.createDatabases('shop');
   fixture.createToken(1, 'login', 'full', 1);
-  Object.assign(gateway.state, { clusterVersion: 3 });
-  gateway.whenApplied = async () => {
-    for (const each of [fixture, gateway.state]) Object.assign(each, { clusterVersion: 4 });
-    return await Promise.resolve(true);
-  };
   expect(await makeToken(2, { kind: 1 })).toBe(tokenIdOf(2));
   await expect(makeToken(3, { database: 'shop' })).rejects.toThrow('for the database "shop"');
 });
@@ -185,15 +181,12 @@ test('a list is a strong read', async () => {
   await expect(tokens()).rejects.toThrow(NoLeaderError);
 });
 
-/** An older node knows only `after`. */
-function clientOf(isOld: boolean) {
+function clientOf() {
   const sizes: number[] = [];
   const call = async (path: string, bytes: Uint8Array) => {
     const isTokens = path.endsWith('Tokens');
-    const { after } = (isTokens ? wire.ListTokensRequest : wire.ListDatabasesRequest).decode(bytes);
-    const request = isOld ? wire.ListTokensRequest.encode({ after }).finish() : bytes;
     const response = await overBytes(service)[isTokens ? 'listTokens' : 'listDatabases'](
-      request,
+      bytes,
       deadline,
     );
     sizes.push(response.length);
@@ -202,47 +195,44 @@ function clientOf(isOld: boolean) {
   return { client: new CatalogClient({ call }), sizes };
 }
 
-test.each([false, true])(
-  'lists are searched, filtered and limited; older node: %s',
-  async (isOld) => {
-    for (const name of ['sho', 'shoozz', 'shop', 'shop-2', 'workshop']) await create(name);
-    await makeToken(1, { database: 'shop', label: 'Checkout' });
-    await makeToken(2, { database: 'shop-2' });
-    await makeToken(3, { kind: 1 });
-    const { client } = clientOf(isOld);
-    expect(await client.databases({ search: 'SHOP', after: 'shop' })).toMatchObject([
-      { name: 'shop-2' },
-      { name: 'workshop' },
-    ]);
-    expect(await client.databasesFrom('shop', { withTokenCounts: true })).toMatchObject([
-      { name: 'shop', tokenCount: 1 },
-    ]);
-    expect(await client.databasesFrom('default', { withTokenCounts: true })).toMatchObject([
-      { name: 'default', tokenCount: 0 },
-    ]);
-    const listings = [
-      { database: 'shop' },
-      { database: '' },
-      { database: 'no' },
-      { search: 'checko' },
-      { search: 'p-2' },
-      { limit: 2 },
-    ];
-    const found = await Promise.all(listings.map(async (each) => await client.tokens(each)));
-    expect(found.map((all) => all.map(({ id }) => Number(id)))).toEqual([
-      [1],
-      [3],
-      [],
-      [1],
-      [2],
-      [1, 2],
-    ]);
-  },
-);
+test('lists are searched, filtered and limited', async () => {
+  for (const name of ['sho', 'shoozz', 'shop', 'shop-2', 'workshop']) await create(name);
+  await makeToken(1, { database: 'shop', label: 'Checkout' });
+  await makeToken(2, { database: 'shop-2' });
+  await makeToken(3, { kind: 1 });
+  const { client } = clientOf();
+  expect(await client.databases({ search: 'SHOP', after: 'shop' })).toMatchObject([
+    { name: 'shop-2' },
+    { name: 'workshop' },
+  ]);
+  expect(await client.databasesFrom('shop', { withTokenCounts: true })).toMatchObject([
+    { name: 'shop', tokenCount: 1 },
+  ]);
+  expect(await client.databasesFrom('default', { withTokenCounts: true })).toMatchObject([
+    { name: 'default', tokenCount: 0 },
+  ]);
+  const listings = [
+    { database: 'shop' },
+    { database: '' },
+    { database: 'no' },
+    { search: 'checko' },
+    { search: 'p-2' },
+    { limit: 2 },
+  ];
+  const found = await Promise.all(listings.map(async (each) => await client.tokens(each)));
+  expect(found.map((all) => all.map(({ id }) => Number(id)))).toEqual([
+    [1],
+    [3],
+    [],
+    [1],
+    [2],
+    [1, 2],
+  ]);
+});
 
 test('a search of many tokens takes several small responses', async () => {
   for (let n = 1; n <= 10_001; n += 1) fixture.createToken(n, String(n), 'full');
-  const { client, sizes } = clientOf(false);
+  const { client, sizes } = clientOf();
   expect(await client.tokens({ search: tokenIdOf(10_001) })).toHaveLength(1);
   expect(sizes.map((size) => size < 100)).toEqual([true, true]);
 });
@@ -251,7 +241,6 @@ test('a listing has every size if measuring is slow, but advances', async () => 
   for (let n = 1; n <= 300; n += 1) await create(`d${n}`);
   const measured = new Set<number>();
   const size = { entries: 1, bytes: 1, measuredMs: 1 };
-  Object.defineProperty(gateway.state, 'clusterVersion', { value: 3 });
   service = new CatalogService({
     gateway,
     clock: new ManualClock(),
@@ -273,6 +262,6 @@ test('a listing has every size if measuring is slow, but advances', async () => 
       },
     },
   });
-  const listed = await clientOf(false).client.databases({ withUsage: true });
+  const listed = await clientOf().client.databases({ withUsage: true });
   expect(listed.filter(({ usage }) => usage?.size)).toHaveLength(301);
 });

@@ -83,7 +83,7 @@ test.each([
   ['a fast clock', offset(0), offset(1100), ['clock']],
   ['a slow clock', offset(0), offset(-300), ['clock']],
   ['a slow response', offset(0), offset(-1500, 1500), []],
-  ['an older release', { clusterVersion: 4 }, {}, ['version']],
+  ['an older release', { clusterVersion: 7 }, { clusterVersion: 6 }, ['version']],
   ['an old directory', {}, { directoryProblem: 'lags' }, ['directory']],
 ])('a target with %s', (_, from, to, kinds) => {
   const survey = surveyOf([from, to], [busy, busy]);

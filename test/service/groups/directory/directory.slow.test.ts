@@ -175,31 +175,28 @@ test('the balancer fills a new group, and then stops', async () => {
   expect(await world.g2.overview()).toMatchObject({ plan: [], moves: [] });
 });
 
-test.each([3, 4])(
-  'a restored first group takes the newest directory, and gives up what has moved (version %i)',
-  async (version) => {
-    const world = await GroupWorld.open(2, version);
-    const { g1, g2 } = world;
-    const moved = await world.create('moved', 'g1');
-    const restore = await g1.backUp();
-    const later = await world.create('later', 'g2');
-    g2.apply(set(later));
-    await world.move(moved, 'g2');
-    await restore();
-    await expect(world.create('clash')).rejects.toThrow('kvorum group reconnect');
-    await expect(g1.administer({ reconnect: {} })).rejects.toThrow(
-      'still follows another first group',
-    );
-    await world.pass(10_000);
-    await g1.administer({ reconnect: {} });
-    await world.until(
-      () => g2.directory.version === g1.directory.version && !g1.directory.serves(moved),
-    );
-    expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
-    expect(g2.machine.get(later, key('a'))).toBeDefined();
-    expect([moved, later]).not.toContain(await world.create('next'));
-  },
-);
+test('a restored first group takes the newest directory, and gives up what has moved', async () => {
+  const world = await GroupWorld.open();
+  const { g1, g2 } = world;
+  const moved = await world.create('moved', 'g1');
+  const restore = await g1.backUp();
+  const later = await world.create('later', 'g2');
+  g2.apply(set(later));
+  await world.move(moved, 'g2');
+  await restore();
+  await expect(world.create('clash')).rejects.toThrow('kvorum group reconnect');
+  await expect(g1.administer({ reconnect: {} })).rejects.toThrow(
+    'still follows another first group',
+  );
+  await world.pass(10_000);
+  await g1.administer({ reconnect: {} });
+  await world.until(
+    () => g2.directory.version === g1.directory.version && !g1.directory.serves(moved),
+  );
+  expect(await directoryOf(g2)).toEqual(await directoryOf(g1));
+  expect(g2.machine.get(later, key('a'))).toBeDefined();
+  expect([moved, later]).not.toContain(await world.create('next'));
+});
 
 test('a restored group that lacks a database says so, and serves no empty one', async () => {
   const world = await GroupWorld.open();

@@ -7,10 +7,9 @@ import { metaAppliedKey, metaIdsKey } from '../../../../storage/kv/model/keyspac
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
 import { term } from '../../../support/storage/driven-machine.ts';
 import { atomic } from '../../../support/storage/kv-fixture.ts';
-import { GroupWorld } from '../group-world.ts';
+import { GroupWorld, uuidOf } from '../group-world.ts';
 
 const names = Array.from({ length: 10 }, (_, at) => `file${at}`);
-const raise = (group) => group.apply({ kind: 'raiseClusterVersion', term, version: 4 });
 const begin = (group, database) => group.apply({ kind: 'beginBlob', database }).blob;
 const commit = (group, database, name, mutation) =>
   group.apply(atomic({ database, mutations: [{ key: encodeKey([name]), ...mutation }] })).kind;
@@ -52,7 +51,7 @@ async function repeatIds(group) {
 }
 
 async function withBlobs() {
-  const world = await GroupWorld.open(2, 3);
+  const world = await GroupWorld.open(2, 6);
   const [shop, other] = [await world.create('shop', 'g2'), await world.create('other', 'g2')];
   const upload = begin(world.g2, shop);
   for (const name of names) store(world.g2, shop, name);
@@ -61,7 +60,6 @@ async function withBlobs() {
 
 test('a new upload or session passes over the ids in use', async () => {
   const { g2, shop, other } = await withBlobs();
-  raise(g2);
   for (const database of [shop, other]) {
     await repeatIds(g2);
     for (const name of ['a', 'b']) store(g2, database, name);
@@ -75,7 +73,7 @@ test('a new upload or session passes over the ids in use', async () => {
   expect(sessions.size).toBe(2);
 });
 
-test('blobs move into a group that uses their ids, once it has cluster version 4, and move on', async () => {
+test('blobs move into a group that uses their ids, and move on', async () => {
   const { world, g1, g2, shop, other, upload } = await withBlobs();
   const size = await sizeOf(g2, shop);
   const leave = async () => {
@@ -86,11 +84,7 @@ test('blobs move into a group that uses their ids, once it has cluster version 4
   await repeatIds(g2);
   for (const name of names) store(g2, other, name);
   const before = await g2.records('b');
-  await g1.administer({ move: { database: shop, group: 'g2' } });
-  await world.pass(1000);
-  expect(world.ownersOf(shop)).toEqual(['g1']);
-  for (const group of world.all) raise(group);
-  await world.whenSettled(shop);
+  await world.move(shop, 'g2');
   expect(await sizeOf(g2, shop)).toBe(size);
   store(g2, shop, 'late', upload);
   expectIntact(g2, shop, [...names, 'late']);
@@ -107,16 +101,22 @@ test('blobs move into a group that uses their ids, once it has cluster version 4
 });
 
 test('a blob that cluster version 3 destroyed is reported as lost, and its key can be deleted', async () => {
-  const { g2, shop, other } = await withBlobs();
-  await repeatIds(g2);
-  const [, aborted, stored] = [other, other, other, shop].map((database) => begin(g2, database));
-  g2.apply({ kind: 'abortBlob', database: other, blob: aborted });
-  commit(g2, other, 'empty', { kind: 'setBlob', blob: stored, bytes: 0 });
+  const { g1 } = await GroupWorld.open(1, 3);
+  const [shop, other] = ['shop', 'other'].map((name) => {
+    g1.apply({ kind: 'createDatabase', id: uuidOf(name), name });
+    return g1.machine.catalog.findByName(name).number;
+  });
+  begin(g1, shop);
+  for (const name of names) store(g1, shop, name);
+  await repeatIds(g1);
+  const [, aborted, stored] = [other, other, other, shop].map((database) => begin(g1, database));
+  g1.apply({ kind: 'abortBlob', database: other, blob: aborted });
+  commit(g1, other, 'empty', { kind: 'setBlob', blob: stored, bytes: 0 });
   for (const name of names.slice(0, 3))
-    expect(() => read(g2, shop, name)).toThrow('the content is lost');
-  expect(remove(g2, shop, names[0])).toBe('committed');
-  raise(g2);
-  expect(remove(g2, shop, names[1])).toBe('committed');
-  expect(g2.machine.findBlob(other, encodeKey(['empty']))?.blob).toBe(stored);
-  expectIntact(g2, shop, names.slice(3));
+    expect(() => read(g1, shop, name)).toThrow('the content is lost');
+  expect(remove(g1, shop, names[0])).toBe('committed');
+  g1.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  expect(remove(g1, shop, names[1])).toBe('committed');
+  expect(g1.machine.findBlob(other, encodeKey(['empty']))?.blob).toBe(stored);
+  expectIntact(g1, shop, names.slice(3));
 });

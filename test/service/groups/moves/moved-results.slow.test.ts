@@ -12,8 +12,8 @@ const replacement = (copy, keptName) => ({
 const countsOf = async (group) =>
   [...(await group.records('u')).values()].toSorted((a, b) => a.localeCompare(b));
 
-async function open(version) {
-  const world = await GroupWorld.open(2, version);
+async function open() {
+  const world = await GroupWorld.open();
   const app = await world.create('app', 'g1');
   await world.create('copy', 'g1');
   const first = world.g1.apply(pay('old', app, 'ada'));
@@ -21,7 +21,7 @@ async function open(version) {
 }
 
 test('both halves of a replacement move with their results and counts, and the undo works there', async () => {
-  const { world, app, first, g1, g2 } = await open(5);
+  const { world, app, first, g1, g2 } = await open();
   const { session: id } = g1.apply({ kind: 'openSession', database: app, ttlMs: 3_600_000 });
   const inSession = {
     ...pay('s', app),
@@ -45,37 +45,24 @@ test('both halves of a replacement move with their results and counts, and the u
 });
 
 test('a result that cluster version 4 left behind is still refused after a move', async () => {
-  const { world, app, g1, g2 } = await open(4);
-  await g1.write(replacement('copy', 'kept'));
+  const world = await GroupWorld.open(1, 4);
+  const { g1 } = world;
+  for (const name of ['app', 'copy']) g1.apply({ kind: 'createDatabase', id: uuidOf(name), name });
+  const app = g1.machine.catalog.findByName('app').number;
+  g1.apply(pay('old', app, 'ada'));
+  g1.apply(replacement('copy', 'kept'));
   const second = g1.apply(pay('new', app));
-  for (const { driven } of world.all) raise(driven);
+  raise(g1.driven, (world.version = 6));
+  const g2 = await world.start('g2');
+  await world.add('g2');
   await world.move(app, 'g2');
   expect(['old', 'new'].map((name) => g2.apply(pay(name, app)))).toEqual([replaced, second]);
-});
-
-test('a move alone casts no doubt on a result at the rise', async () => {
-  const { world, app, first, g2 } = await open(4);
-  await world.move(app, 'g2');
-  for (const { driven } of world.all) raise(driven);
-  expect(g2.apply(pay('old', app))).toEqual(first);
-});
-
-test('a replaced database moves to a group of cluster version 4 and back with its results', async () => {
-  const { world, app, g1, g2 } = await open(4);
-  raise(g1.driven);
-  await g1.write(replacement('copy', 'kept'));
-  const second = g1.apply(pay('new', app, 'ada'));
-  await world.move(app, 'g2');
-  expect([g2.apply(pay('new', app)), await countsOf(g2)]).toEqual([second, []]);
-  await world.move(app, 'g1');
-  // Version 4 knows only that the replacement was before the arrival.
-  expect([g1.apply(pay('new', app)), countOf(g1.driven, 'new', app)]).toEqual([replaced, 1]);
 });
 
 test.each(['app', 'kept', 'kept app'])(
   'after a copy without results, an earlier commit is still refused once these have moved: %s',
   async (names) => {
-    const { world, app, g1, g2 } = await open(5);
+    const { world, app, g1, g2 } = await open();
     await g1.write(replacement('copy', 'kept'));
     const numberOf = (name) => g1.machine.catalog.findByName(name).number;
     g1.apply(pay('later', numberOf('kept')));
@@ -89,21 +76,5 @@ test.each(['app', 'kept', 'kept app'])(
     expect(owner.apply(pay('later', app)).kind).toBe('committed');
     const { size } = await owner.records('i');
     expect(owner.machine.findStored('midempotency')).toBe(String(size));
-  },
-);
-
-test.each([4, 5])(
-  'a result that version %i refuses is no success in a group of version 4',
-  async (version) => {
-    const { world, app, g1, g2 } = await open(4);
-    await g1.write(replacement('copy', 'kept'));
-    const second = g1.apply(pay('new', app));
-    raise(g1.driven, version);
-    const route = version === 4 ? ['g2', 'g1', 'g2'] : ['g2'];
-    for (const group of route) await world.move(app, group);
-    expect(['old', 'new'].map((name) => g2.apply(pay(name, app)))).toEqual([
-      { kind: 'keyReused' },
-      second,
-    ]);
   },
 );

@@ -91,7 +91,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   'seed %i: every record moves, there and back, under writes and upkeep (Z-9)',
   async (seed) => {
     const random = seededRandom(seed);
-    const world = await GroupWorld.open(2, seed % 2 === 0 ? 4 : 7);
+    const world = await GroupWorld.open(2, seed % 2 === 0 ? 6 : 7);
     const database = seed % 3 === 0 ? 0 : await world.create('app', 'g1');
     const write = workloadOf(random, database);
     for (const [source, target] of [
@@ -145,7 +145,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   'seed %i: every record moves in one attempt, although batches are lost and both groups restart (Z-21)',
   async (seed) => {
     const random = seededRandom(seed);
-    const world = await GroupWorld.open(2, seed % 2 === 0 ? 5 : 7);
+    const world = await GroupWorld.open(2, seed % 2 === 0 ? 6 : 7);
     const { g1, g2 } = world;
     const database = await world.create('app', 'g1');
     const write = workloadOf(random, database);

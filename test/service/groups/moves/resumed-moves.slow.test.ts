@@ -10,8 +10,8 @@ const put = (group, name, byte = 1) =>
   group.apply(atomic({ mutations: [setOf([name], bytesValue(byte))] }));
 
 /** Returns a world whose link carries 80 records a second, in the middle of a move. */
-async function halfway(version = 5) {
-  const world = Object.assign(await GroupWorld.open(2, version), { sentCount: 0 });
+async function halfway() {
+  const world = Object.assign(await GroupWorld.open(), { sentCount: 0 });
   const { g1, clock } = world;
   for (let number = 0; number < count; number += 1) put(g1, number);
   g1.size = { entries: count, bytes: count * (key(0).length + 1) };
@@ -53,13 +53,6 @@ test.each([
   await interrupt(world);
   await expectMoved(world);
   expect(world.sentCount).toBeLessThan(1.1 * count);
-});
-
-test('below cluster version 5, a restart of the source begins another attempt', async () => {
-  const world = await halfway(4);
-  await world.g1.restart();
-  await expectMoved(world, 2);
-  expect(world.sentCount).toBeGreaterThan(1.4 * count);
 });
 
 test('a move that has been interrupted for a day is cancelled, and its part is deleted', async () => {

@@ -28,7 +28,7 @@ function reconnect(first, addresses = {}) {
 
 function upgrade(...groups) {
   for (const group of groups)
-    group.apply({ kind: 'raiseClusterVersion', term: group.driven.term, version: 4 });
+    group.apply({ kind: 'raiseClusterVersion', term: group.driven.term, version: 6 });
 }
 
 describe('a first group that is put back', () => {
@@ -159,7 +159,7 @@ describe('a first group that is put back', () => {
 
 describe('another group that is put back', () => {
   test.each([
-    [4, []],
+    [6, []],
     [3, ['app']],
   ])('deletes a database only if the drop, at version %i, left an order', async (version, left) => {
     const world = await GroupWorld.open(2, version);
@@ -178,7 +178,7 @@ describe('another group that is put back', () => {
   });
 
   test('dates the copy that it sets aside by its last write, not by the later move', async () => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     const database = await world.create('app', 'g2');
     put(world.g2, database, 'kept');
     const servedUntilMs = world.clock.wall();
@@ -302,14 +302,6 @@ describe('a replaced group', () => {
     expect(isolationOf(world.g2)).toBe('replaced');
   });
 
-  test('at version 3 stops too', async () => {
-    const world = await GroupWorld.open(2, 3);
-    await replace(world, 'g2');
-    world.g2.isDown = false;
-    await world.pass(2000);
-    expect(world.g2.groups.routing.locate(0).kind).toBe('fenced');
-  });
-
   test('takes its place back if an operator names it', async () => {
     const world = await GroupWorld.open();
     const database = await world.create('app', 'g2');
@@ -349,31 +341,13 @@ async function rehearseInPlace() {
 }
 
 describe('a rehearsal', () => {
-  test.each([
-    ['this release', (serve) => serve],
-    ['0.4.0 in production', (serve) => (request) => serve({ ...request, publicId: undefined })],
-    [
-      '0.4.0 in the rehearsal',
-      (serve) => async (request) => ({
-        ...(await serve({ ...request, publicId: 'copy-restored' })),
-        publicId: undefined,
-      }),
-    ],
-  ])('at the address of a stopped group fences nobody, with %s', async (_, asRelease) => {
+  test('at the address of a stopped group fences nobody', async () => {
     const { world, endRehearsal } = await rehearseInPlace();
-    const { groups } = world.g2;
     world.copy.isDown = true;
-    groups.serve = asRelease(groups.serve.bind(groups));
     await world.pass(20_000);
     expect([isolationOf(world.g1), put(world.g1, 0, 'a')]).toEqual([undefined, 'committed']);
     await endRehearsal();
     expect(put(world.g2, await world.create('app', 'g2'), 'a')).toBe('committed');
-  });
-
-  test('names no successor to a caller of 0.4.0, which would believe that', async () => {
-    const { world } = await rehearseInPlace();
-    const call = { from: 'g1', to: 'g2', rootId: 'g1', caller: world.g1.groups.context.own };
-    expect((await world.g2.groups.serve(call)).successor).toBeUndefined();
   });
 
   test('is not taken into production by a reconnection', async () => {
@@ -401,8 +375,8 @@ describe('a rehearsal', () => {
 });
 
 /** The database has gone from g1 to g2 to g3, which all keep their data, and g3 is given up. */
-async function loseOwner(version = 4) {
-  const world = await GroupWorld.open(4, version);
+async function loseOwner() {
+  const world = await GroupWorld.open(4);
   const database = await world.create('app', 'g1');
   const setting = { target: '/backups', everyMs: 1000, keepMs: 1000, recipients: [] };
   await world.g1.write({ kind: 'setBackup', setting });
@@ -421,20 +395,17 @@ async function loseOwner(version = 4) {
 }
 
 describe('after a group is given up', () => {
-  test.each([3, 4])(
-    'a forced move takes the newest copy, and the older is kept for a time (version %i)',
-    async (version) => {
-      const { world, database, force } = await loseOwner(version);
-      expect((await world.g1.overview()).copies).toMatchObject([{ group: 'g2' }, { group: 'g1' }]);
-      for (const group of ['g4', 'g1'])
-        await expect(force(group)).rejects.toThrow(/g2 has a complete copy, from \d{4}-/);
-      await force('g2');
-      expect([has(world.g2, database, 'g2'), has(world.g1, database, 'g1')]).toEqual([true, true]);
-      world.clock.jump(asideMs);
-      await world.pass(6000);
-      expect(await world.g1.driven.storedKeys('d')).toEqual([]);
-    },
-  );
+  test('a forced move takes the newest copy, and the older is kept for a time', async () => {
+    const { world, database, force } = await loseOwner();
+    expect((await world.g1.overview()).copies).toMatchObject([{ group: 'g2' }, { group: 'g1' }]);
+    for (const group of ['g4', 'g1'])
+      await expect(force(group)).rejects.toThrow(/g2 has a complete copy, from \d{4}-/);
+    await force('g2');
+    expect([has(world.g2, database, 'g2'), has(world.g1, database, 'g1')]).toEqual([true, true]);
+    world.clock.jump(asideMs);
+    await world.pass(6000);
+    expect(await world.g1.driven.storedKeys('d')).toEqual([]);
+  });
 
   test('the last copies are kept however long no group owns the database', async () => {
     const { world } = await loseOwner();

@@ -45,14 +45,14 @@ async function expectNothingLeft({ g2 }) {
 
 describe('a load', () => {
   test('costs the first group one entry, and outlasts a restart and a full copy of the directory', async () => {
-    const world = await GroupWorld.open(3, 5);
+    const world = await GroupWorld.open(3);
     const { g1, g2 } = world;
     await world.pass(2000);
     const before = g1.machine.lastApplied;
     const publish = await stage(world, 'g2', 'default');
     await g2.restart();
     const { context, links } = g2.groups;
-    await world.finish(copyDirectory(context, links, context.term, 0, { isFull: true }));
+    await world.finish(copyDirectory(context, links, context.term, { isFull: true }));
     expect(await publish()).toBe('done');
     expect(g1.machine.lastApplied).toBe(before + 1);
     expect(await publish()).toBe('done');
@@ -65,12 +65,8 @@ describe('a load', () => {
     expect(world.g3.machine.get(copy, key)).toBeDefined();
   });
 
-  test('is refused below cluster version 5', async () => {
-    await expect(stage(await GroupWorld.open(2, 4), 'g2')).rejects.toThrow('version 5');
-  });
-
   test.each([false, true])('is dropped when idle (complete: %s)', async (isComplete) => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     const publish = await stage(world, 'g2');
     await world.g1.administer({ create: { id: uuidOf('rival'), name: 'copy', group: 'g1' } });
     expect(isComplete && (await publish())).toBe(isComplete && 'exists');
@@ -81,7 +77,7 @@ describe('a load', () => {
   });
 
   test('is dropped at once by its sender', async () => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     await stage(world, 'g2');
     expect(world.g2.machine.catalog.staged.size).toBe(1);
     await world.finish(world.g1.groups.catalog.abortLoad(uuidOf('copy'), 'g2', world.deadline));
@@ -89,7 +85,7 @@ describe('a load', () => {
   });
 
   test('is kept while the group cannot learn that it was listed', async () => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     const publish = await stage(world, 'g2');
     world.g2.isDeaf = true;
     await expect(publish()).rejects.toMatchObject({ outcome: 'unknown' });
@@ -107,7 +103,7 @@ describe('a load', () => {
     ['g1', 'before'],
     ['g1', 'within'],
   ])('is not served if %s is set back to %s it', async (name, when) => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     const before = await world[name].copy();
     const publish = await stage(world, name);
     const within = await world[name].copy();
@@ -122,7 +118,7 @@ describe('a load', () => {
 });
 
 test('a group that has lost the copy of a forced move serves no empty database', async () => {
-  const world = await GroupWorld.open(3, 5);
+  const world = await GroupWorld.open(3);
   const database = await world.create('app', 'g1');
   const restore = await world.g2.backUp();
   for (const group of ['g2', 'g3']) await world.move(database, group);
@@ -143,58 +139,43 @@ test('a load without a plan ends before the disk is full', async () => {
 });
 
 test.each([
-  [5, 'g1', false],
-  [5, 'g2', false],
-  [5, 'g2', true],
-  [4, 'g1', true],
-  [3, 'g1', false],
-])(
-  'at version %i, a lost database returns in %s with its data (forced first: %s)',
-  async (version, group, isForced) => {
-    const world = await GroupWorld.open(3, version);
-    const database = await world.create('app', 'g3');
-    const lost = world.g3.apply(set(database)).versionstamp;
-    world.g3.isDown = true;
-    await expect(plan(world, { database })).rejects.toThrow('group remove g3 --force');
-    await world.g1.administer({ remove: { name: 'g3', force: true } });
-    if (isForced) await world.g1.administer({ move: { database, group, force: true } });
-    await (
-      await stage(world, group)
-    )();
-    await world.pass(6000);
-    const owner = world[group];
-    expect(owner.apply(set(database)).kind).toBe('notOwner');
-    expect(await world.g1.overview()).toMatchObject({
-      ownerless: ['app'],
-      awaitingRestore: isForced ? ['app'] : [],
-    });
-    const ids = { id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old') };
-    const replace = { kind: 'replaceDatabase', ...ids, keptName: 'old' };
-    for (const each of [world.g2, world.g1])
-      expect((await each.write(replace)).outcome).toBe('done');
-    await world.pass(6000);
-    expect(owner.machine.get(database, key)).toBeDefined();
-    expect(Buffer.compare(owner.apply(set(database)).versionstamp, lost)).toBe(1);
-    expect((await world.g1.overview()).ownerless).toEqual([]);
-  },
-);
+  ['g1', false],
+  ['g2', false],
+  ['g2', true],
+  ['g1', true],
+])('a lost database returns in %s with its data (forced first: %s)', async (group, isForced) => {
+  const world = await GroupWorld.open(3);
+  const database = await world.create('app', 'g3');
+  const lost = world.g3.apply(set(database)).versionstamp;
+  world.g3.isDown = true;
+  await expect(plan(world, { database })).rejects.toThrow('group remove g3 --force');
+  await world.g1.administer({ remove: { name: 'g3', force: true } });
+  if (isForced) await world.g1.administer({ move: { database, group, force: true } });
+  await (
+    await stage(world, group)
+  )();
+  await world.pass(6000);
+  const owner = world[group];
+  expect(owner.apply(set(database)).kind).toBe('notOwner');
+  expect(await world.g1.overview()).toMatchObject({
+    ownerless: ['app'],
+    awaitingRestore: isForced ? ['app'] : [],
+  });
+  const ids = { id: uuidOf('app'), copyId: uuidOf('copy'), keptId: uuidOf('old') };
+  const replace = { kind: 'replaceDatabase', ...ids, keptName: 'old' };
+  for (const each of [world.g2, world.g1]) expect((await each.write(replace)).outcome).toBe('done');
+  await world.pass(6000);
+  expect(owner.machine.get(database, key)).toBeDefined();
+  expect(Buffer.compare(owner.apply(set(database)).versionstamp, lost)).toBe(1);
+  expect((await world.g1.overview()).ownerless).toEqual([]);
+});
 
 describe('the plan', () => {
-  test('keeps a lost database with claim rules from a group below version 6 (U-9)', async () => {
-    const world = await GroupWorld.open(2, 5);
-    const database = await world.create('app', 'g2');
-    world.g2.isDown = true;
-    await world.g1.administer({ remove: { name: 'g2', force: true } });
-    expect(await plan(world, { database })).toMatchObject({ group: 'g1' });
-    await expect(plan(world, { database, hasClaimRules: true })).rejects.toThrow('claim rules');
-  });
-
   test.each([
-    [5, 'g1', /^g2$/],
-    [5, 'g2', /g2 is short of disk space/],
-    [4, 'g1', /through group g1, which is short of disk space/],
-  ])('at version %i, with a small disk in %s', async (version, small, expected) => {
-    const world = await GroupWorld.open(2, version);
+    ['g1', /^g2$/],
+    ['g2', /g2 is short of disk space/],
+  ])('with a small disk in %s', async (small, expected) => {
+    const world = await GroupWorld.open();
     const database = await world.create('app', 'g2');
     world[small].freeBytes = 128 * mib;
     const planned = plan(world, { database, bytes: 60 * mib });
@@ -202,7 +183,7 @@ describe('the plan', () => {
   });
 
   test('puts a copy beside its original if it fits, and leaves its region only by force', async () => {
-    const world = await GroupWorld.open(2, 5);
+    const world = await GroupWorld.open();
     const needs = { database: await world.create('app', 'g2'), replaces: false, bytes: mib };
     expect(await plan(world, needs)).toMatchObject({ group: 'g2' });
     await expect(plan(world, { ...needs, region: 'eu' })).rejects.toThrow('region eu');
