@@ -5,12 +5,13 @@
 import { kvMethods, NoLeaderError } from '../api/index.ts';
 import { encodeFailure } from '../api/wire/index.ts';
 import type { Clock } from '../base/clock.ts';
-import { describeStart } from '../base/pinned-messages.ts';
+import { describeStart, describeUnknownMethod } from '../base/pinned-messages.ts';
 import { withFacts, type StartingNode } from '../base/errors.ts';
 import { GrpcServer, unauthenticatedBounds } from '../net/index.ts';
 import type { CallFailure, ConnectionGate, TlsIdentity } from '../net/index.ts';
 import { HealthService } from './grpc/health-service.ts';
 import { grpcBounds, healthNames } from './grpc/server.ts';
+import { unimplemented } from './grpc/unimplemented.ts';
 import { withCors } from './http/cors.ts';
 import { textResponse } from './http/http-port.ts';
 import type { BufferedResponse, HttpHead } from './http/http-port.ts';
@@ -45,7 +46,10 @@ export async function openStartingGrpc(
     {
       handlers: new HealthService(healthNames, () => false, clock).handlers,
       // Only UNIMPLEMENTED tells a client that nothing in its pipeline was applied. The client then makes single calls.
-      refuseUnhandled: (path) => (path === kvMethods.Pipeline.path ? undefined : refusal()),
+      refuseUnhandled: (path) =>
+        path === kvMethods.Pipeline.path
+          ? unimplemented(describeUnknownMethod(path), 'NO_LEADER')
+          : refusal(),
       refusal,
       auth: {
         unauthenticated: { bounds: unauthenticatedBounds(grpcBounds), load },
@@ -103,7 +107,7 @@ function refuseRequest(head: HttpHead, reason: string): BufferedResponse {
   return textResponse(503, notReadyText(reason));
 }
 
-/** The error of any node that is not ready, which the clients of every release retry at another node. */
+/** The error of any node that is not ready, which clients retry at another node. */
 function failureOf(text: string, starting?: StartingNode): CallFailure {
   const error = withFacts(new NoLeaderError(text), { reason: 'STARTING', starting });
   const { grpcCode, message, details } = encodeFailure(error, undefined);

@@ -3,7 +3,6 @@
  * program that calls in a loop cannot starve the node. The number of calls is not limited; the unread bytes of each
  * are.
  */
-import { describeUnknownMethod } from '../../base/pinned-messages.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError, WriteOutcome } from '../../base/errors.ts';
 import type {
@@ -18,6 +17,7 @@ import type {
 } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { encodeFailure } from '../../api/wire/index.ts';
+import { unknownMethod } from './unimplemented.ts';
 
 /** The unread bytes per call above which its handler waits. */
 const unreadBytesMax = 1024 * 1024;
@@ -92,8 +92,7 @@ export class InProcessServer {
     const { clock, handlers, whenReady } = this.#deps;
     const failure = this.#failure && toCallFailure(this.#failure('not-applied'));
     const handler = failure === undefined ? handlers.get(path) : refusing(failure);
-    const unknown = { code: grpcCodes.UNIMPLEMENTED, message: describeUnknownMethod(path) };
-    return new InProcessCall(handler ?? refusing(unknown), client, {
+    return new InProcessCall(handler ?? refusing(unknownMethod(path)), client, {
       ...options,
       clock,
       whenReady,

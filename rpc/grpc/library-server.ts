@@ -36,6 +36,7 @@ import {
 } from '../../net/index.ts';
 import { pipelineMessageBytesMax } from '../../api/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
+import { unknownMethod } from './unimplemented.ts';
 
 type LibraryCall = ServerDuplexStream<Buffer, Buffer>;
 type AdaptedCallDeps = Pick<GrpcServerDeps, 'refusal' | 'clock'> & {
@@ -53,6 +54,7 @@ type Client = {
 };
 
 const messageCharactersMax = 1024;
+const pathCharactersMax = 256;
 /** grpc-js buffers a whole message before it can be rejected. This allows for one value of the maximum size. */
 const anonymousBytesReadMax = 128 * 1024;
 
@@ -106,13 +108,17 @@ export class LibraryServer {
       'grpc.keepalive_timeout_ms': bounds.keepaliveTimeoutMs,
       'grpc.enable_channelz': 0,
     });
-    for (const [path, handler] of deps.handlers) {
-      const begin = (call: LibraryCall): void => {
-        this.#begin(call, handler);
+    // grpc-js has no public way to serve an unknown method, and its own refusal has no error details.
+    const retrieveHandler = (path: string): object => {
+      const handler = deps.handlers.get(path);
+      const func = (call: LibraryCall): void => {
+        if (handler === undefined) failCall(call, unknownMethod(path.slice(0, pathCharactersMax)));
+        else this.#begin(call, handler);
       };
       // Unary methods too, so that a call counts from the moment its headers arrive.
-      library.register(path, begin, identity, identity, 'bidi');
-    }
+      return { path, func, serialize: identity, deserialize: identity, type: 'bidi' };
+    };
+    Object.assign(library, { _retrieveHandler: retrieveHandler });
     this.#connections = library.createConnectionInjector(ServerCredentials.createInsecure());
   }
 
@@ -394,14 +400,10 @@ class AdaptedCall implements ServerCall {
   }
 
   /** Sends an error status. The handler may still be running. */
-  #refuse({ code, message, details }: CallFailure): void {
+  #refuse(failure: CallFailure): void {
     if (this.#respondedMs !== undefined) return;
     this.#respondedMs = this.#deps.clock.monotonic();
-    const metadata = new Metadata();
-    if (details !== undefined) metadata.set('grpc-status-details-bin', Buffer.from(details));
-    // Replaces lone surrogates, on which grpc-js throws.
-    const text = Buffer.from(message.slice(0, messageCharactersMax)).toString();
-    this.#call.emit('error', { code, details: text, metadata });
+    failCall(this.#call, failure);
   }
 
   #onClosed(): void {
@@ -423,6 +425,14 @@ class AdaptedCall implements ServerCall {
     this.#deps.load.calls -= 1;
     this.#deps.load.requestBytes -= this.#requestBytes;
   }
+}
+
+function failCall(call: LibraryCall, { code, message, details }: CallFailure): void {
+  const metadata = new Metadata();
+  if (details !== undefined) metadata.set('grpc-status-details-bin', Buffer.from(details));
+  // Replaces lone surrogates, on which grpc-js throws.
+  const text = Buffer.from(message.slice(0, messageCharactersMax)).toString();
+  call.emit('error', { code, details: text, metadata });
 }
 
 function headOf(metadata: Metadata): CallHead {

@@ -22,6 +22,7 @@ import { clientPortBounds } from '../http/limits.ts';
 import { identifyHandler } from './identify-service.ts';
 import { overloadError } from './overload.ts';
 import { reflectionHandlers } from './reflection-service.ts';
+import { unknownMethod } from './unimplemented.ts';
 
 export type GrpcPort = Pick<GrpcServer, 'port' | 'load' | 'stop' | 'renewTls'>;
 type OpenGrpcServer = (options: GrpcServerOptions, deps: GrpcServerDeps) => Promise<GrpcPort>;
@@ -92,6 +93,7 @@ export class KvorumServer {
         handlers: server.#makeHandlers(),
         clock: deps.clock,
         gate: options.gate,
+        refuseUnhandled: unknownMethod,
         refusal: (message, isShare = false) => {
           const error = overloadError(message, isShare);
           deps.requests?.operations.unknown.reject(error);

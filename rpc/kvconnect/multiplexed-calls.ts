@@ -4,11 +4,11 @@
  */
 import { kvMethods, limits, multiplexedPaths, OverloadedError } from '../../api/index.ts';
 import { requireWithin } from '../../api/wire/index.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
 import type { CallFailure, CallHead, MethodHandler, ServerCall } from '../../net/index.ts';
 import { Web } from '../../protos/gen/web.ts';
 import type { MultiplexedCall, MultiplexedCaller } from '../../protos/gen/web.ts';
 import { decodeRequest, tooManyCalls } from '../codec/messages.ts';
+import { unimplemented } from '../grpc/unimplemented.ts';
 import { HeldCall, type Held } from '../http/held-call.ts';
 
 export type Admitted = { readonly head: CallHead; readonly held: Held };
@@ -28,10 +28,10 @@ type Response = Parameters<typeof Web.Multiplex.response.encode>[0];
 const openingBytes = limits.smallResponseBytesMax;
 /** Tokens of one request that are verified at once. All users of a database share the queue of verifications. */
 const admittingMax = 4;
-const notServed: CallFailure = {
-  code: grpcCodes.UNIMPLEMENTED,
-  message: 'only watches, live lists, change feeds and AtomicOnce can be multiplexed',
-};
+const notServed = unimplemented(
+  'only watches, live lists, change feeds and AtomicOnce can be multiplexed',
+  'INVALID_REQUEST',
+);
 
 /** Throws if the whole request is refused. */
 export function multiplex(outer: ServerCall, bytes: Uint8Array, deps: MultiplexDeps): void {

@@ -7,8 +7,8 @@ import { InvalidRequestError, multiplexedPaths } from '../../api/index.ts';
 import { parseGrpcTimeout } from '../../net/index.ts';
 import type { CallFailure, CallHead, ServerCall } from '../../net/index.ts';
 import { Web } from '../../protos/gen/web.ts';
-import { grpcCodes } from '../../base/error-codes.ts';
 import type { ClientServices } from '../grpc/client-services.ts';
+import { unimplemented } from '../grpc/unimplemented.ts';
 import type { HttpRequest, HttpResponse } from '../http/http-port.ts';
 import { failureResponse, responseOf, unframe } from '../http/web-call.ts';
 import { PulledCall } from '../relay/pulled-call.ts';
@@ -22,10 +22,7 @@ export type WebServices = Pick<ClientServices, 'handlers'> & {
   readonly jsonSlicer: Pick<ClientServices['jsonSlicer'], 'heldBytes'>;
 };
 
-const notServed = failureResponse({
-  code: grpcCodes.UNIMPLEMENTED,
-  message: 'this method is not served on the HTTP port',
-});
+const notServed = 'this method is not served on the HTTP port';
 
 /** Handles a request for which `isWebCall` is true. `rejected` counts those that reach no handler. */
 export async function serveWebCall(
@@ -58,7 +55,10 @@ export async function serveWebCall(
     const { head, held } = await admit(header('authorization'), header('kvorum-database'));
     const handler = services.handlers.get(method);
     if (handler?.kind === 'single') return await serve(request, head, handler);
-    if (method !== Web.Multiplex.path) return notServed;
+    if (method !== Web.Multiplex.path)
+      return failureResponse(
+        unimplemented(notServed, handler ? 'INVALID_REQUEST' : 'UPGRADE_REQUIRED'),
+      );
     const deps: MultiplexDeps = {
       handlers: services.handlers,
       held,

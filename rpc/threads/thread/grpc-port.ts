@@ -5,6 +5,7 @@ import { GrpcServer } from '../../../net/index.ts';
 import type { CallHead, ConnectionGate, LoadLedger } from '../../../net/index.ts';
 import { isAdministration } from '../../grpc/administration.ts';
 import { overloadError } from '../../grpc/overload.ts';
+import { unknownMethod } from '../../grpc/unimplemented.ts';
 import { PortQuotas } from '../port-quotas.ts';
 import type { CallAdmission, LinkToMain, PortSetup } from '../protocol.ts';
 import { Admissions } from './admissions.ts';
@@ -38,6 +39,7 @@ export async function openGrpcPort(
       clock,
       gate,
       ledger,
+      refuseUnhandled: unknownMethod,
       refusal: (message, isShare) => {
         const error = overloadError(message, isShare);
         link.send({ kind: 'rejected', code: error.code });

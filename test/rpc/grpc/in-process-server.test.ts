@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import { NodeEndedError } from '../../../api/errors.ts';
+import { decodeFailureDetail } from '../../../api/wire/index.ts';
 import type { CallEnd } from '../../../net/grpc/call.ts';
 import type { MethodHandler, ServerCall } from '../../../net/grpc/server-stream.ts';
 import type { RequestStream } from '../../../net/grpc/client-connection.ts';
@@ -115,7 +116,9 @@ test('cancellation ends the call on both sides', async () => {
 
 test('an unknown method is UNIMPLEMENTED', async () => {
   const received = new Received({ kind: 'single', handle: () => undefined }, '/service/Other');
-  expect(await received.end()).toMatchObject({ kind: 'responded', code: 12 });
+  const end = await received.end();
+  expect(end).toMatchObject({ kind: 'responded', code: 12 });
+  expect(decodeFailureDetail(end.details)).toMatchObject({ code: 'UPGRADE_REQUIRED' });
 });
 
 test('ending the server fails current and later calls', async () => {

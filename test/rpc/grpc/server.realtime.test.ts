@@ -160,6 +160,7 @@ describe.each(['own', 'library'] as const)('the client port, served by %j', (kin
     using client = new RawClient(server.port);
     const response = await client.call('/kvorum.kv.v1.KV/Nothing', framed(new Uint8Array()));
     expect(response.status).toBe(status.UNIMPLEMENTED);
+    expect(response.detail).toMatchObject({ code: 'UPGRADE_REQUIRED', outcome: 'not-applied' });
   });
 
   test('a failure carries its code, the leader, and whether the write may have happened', async () => {

@@ -1,0 +1,16 @@
+/** A node's UNIMPLEMENTED has error details. A proxy's has none, and may follow a write that the proxy has passed on. */
+import { encodeStatus } from '../../api/wire/index.ts';
+import { grpcCodes, type ErrorCode } from '../../base/error-codes.ts';
+import { describeUnknownMethod } from '../../base/pinned-messages.ts';
+import type { CallFailure } from '../../net/index.ts';
+
+/** The clients of release 0.6.0 recognize `message` by its first words. */
+export function unimplemented(message: string, code: ErrorCode): CallFailure {
+  const detail = { code, outcome: 'not-applied', retryable: code === 'NO_LEADER' };
+  const { details } = encodeStatus({ code: grpcCodes.UNIMPLEMENTED, message, detail });
+  return { code: grpcCodes.UNIMPLEMENTED, message, details };
+}
+
+export function unknownMethod(path: string): CallFailure {
+  return unimplemented(describeUnknownMethod(path), 'UPGRADE_REQUIRED');
+}
