@@ -12,10 +12,7 @@ import type { Steps } from './slicer.ts';
 import { takesIdempotencyKey, type CommonQuery, type Route } from './route.ts';
 import { routes } from './routes/table.ts';
 
-const routesByPath = new Map<string, Route[]>();
-for (const route of Object.values(routes)) {
-  routesByPath.set(route.path, [...(routesByPath.get(route.path) ?? []), route]);
-}
+const routesByPath = Map.groupBy<string, Route>(Object.values(routes), ({ path }) => path);
 const noRoute = new Failure(
   404,
   'INVALID_REQUEST',

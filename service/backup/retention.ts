@@ -1,6 +1,6 @@
 /**
  * Removes what a repository no longer needs: abandoned uploads, and everything before the newest intact full backup that
- * is at least `keepMs` old. As many full backups as the setting implies stay, however old they seem. Retention only lists,
+ * is at least `keepMs` old. The newest `keepMs / everyMs` full backups stay, however old they seem. Retention only lists,
  * reads and deletes, so it also works on a store that is full.
  */
 import { BackupTargetError } from '../../api/index.ts';
@@ -97,8 +97,9 @@ export class Retention {
     const { full } = recorder.progress;
     const fulls = await list({ kind: 'full', from: 0, countMax: Infinity });
     const safeMs = this.#findTimeBeforeJump(fulls);
-    const sinceMs = (fulls.length > 0 ? steadyClock.doubtStart(nowMs, safeMs) : nowMs) - keepMs;
-    // Log time never goes back, so it is the safer time. But after a clock was far ahead, it stays in the future.
+    const sinceMs = (fulls.length > 0 ? steadyClock.rewindAtStart(nowMs, safeMs) : nowMs) - keepMs;
+    // A backup's age counts from its log time, which a clock that is behind cannot set back. But after a clock was far
+    // ahead, log time stays in the future, and no backup would ever expire. Such a backup counts from when it was saved.
     const futureMs = this.#deps.clock.wall() + this.#jumpMs;
     const isOld = ({ last: { timeMs }, savedAtMs = timeMs }: Dated): boolean =>
       (timeMs > futureMs ? savedAtMs : timeMs) <= sinceMs;
@@ -111,12 +112,13 @@ export class Retention {
           await uploads?.removeAbandoned(isWaste, { signal, onProgress }),
       );
     });
-    // Without the cluster's newest backup, this may be another file system at the same path.
+    // A target that lacks the cluster's newest backup may be another file system at the same path. Its backups must stay.
     const own = holdsFull(fulls, full)
       ? fulls.filter(({ last }) => last.index <= (full?.index ?? 0))
       : [];
     const base = await this.#findBase(this.#withoutNewest(own).filter(isOld), own[0]);
-    // Full backups go first, so that only one which the store refuses again is left without its log.
+    // A full backup that the store fails to delete would be left without its log, so the log waits for one more round.
+    // The log does not wait longer, or one such backup would fill the store.
     const isClear = await this.#removeAll(own.filter(({ last }) => last.index < base));
     if (lacksSpace()) await this.#removeIncomplete(fulls);
     if (base > 0 && (isClear || hadFailed))
@@ -127,8 +129,8 @@ export class Retention {
   }
 
   /**
-   * Returns the backups that may become the oldest. Under a clock that stays ahead all look old, but their number is
-   * still right. In a full store only the age counts, or the log would stall.
+   * Returns the backups that may become the oldest. Under a clock that stays ahead all backups look old, and all but one
+   * would be deleted, so the newest are kept by their number. In a full store only the age counts, or the log would stall.
    */
   #withoutNewest(fulls: readonly StoredObject[]): readonly StoredObject[] {
     const { keepMs, everyMs, lacksSpace } = this.#deps;
@@ -136,7 +138,10 @@ export class Retention {
     return fulls.slice(0, Math.max(1, fulls.length - laterMin));
   }
 
-  /** A recent jump of the clock leaves a hole between the backups, as an idle time does. Returns Infinity without one. */
+  /**
+   * Returns when the last backup before a recent hole in the series was saved, or Infinity without a hole. The hole may be a
+   * jump of the clock, which makes the earlier backups look older than they are. An idle time looks the same.
+   */
   #findTimeBeforeJump(fulls: readonly StoredObject[]): number {
     const { clock, everyMs } = this.#deps;
     const settledMs = clock.wall() - jumpMsMax;
@@ -145,7 +150,7 @@ export class Retention {
     return lastMs < settledMs - everyMs ? lastMs : Infinity;
   }
 
-  /** Returns the index of the newest intact backup, or 0. The first has nothing to replace, and is not checked. */
+  /** Returns the index of the newest intact backup, or 0. The first backup is not checked, because nothing before it would be deleted. */
   async #findBase(old: readonly StoredObject[], first: StoredObject | undefined): Promise<number> {
     for (const full of old.toReversed())
       if (full === first || (await this.#deps.fulls.isIntact(full))) return full.last.index;

@@ -19,8 +19,11 @@ export class SteadyClock {
     this.#leadMs = Math.min(knownMs, clock.wall()) - clock.monotonic();
   }
 
-  /** The earlier process may have had a wrong clock too. So the first call goes back to `safeMs`. Corrects a reading. */
-  doubtStart(readMs: number, safeMs: number): number {
+  /**
+   * Returns the reading `readMs`, corrected. The first call sets this clock back to `safeMs`: if the earlier process ran
+   * under a clock that was ahead, `knownMs` is ahead too, and good backups would expire at once.
+   */
+  rewindAtStart(readMs: number, safeMs: number): number {
     if (!this.#isNew) return readMs;
     this.#isNew = false;
     this.#leadMs = Math.min(this.#leadMs, safeMs - this.#clock.monotonic());

@@ -2,8 +2,8 @@
  * Decides range checks on the leader, because apply cannot scan (A-3). No later stage may wait: the verdict would get old.
  *
  * A commit's ranges are scanned in a view, and tracked from then on. The commit is proposed with its verdict in a turn in
- * which no unapplied command may change a range. While in doubt it waits for a *round*: until the log is applied up to its
- * present end. If doubt remains, the next round holds back the database's later commands, and so ends the doubt (A-5).
+ * which no unapplied command may change a range. While one may, it waits for a *round*: until the log is applied up to its
+ * present end. If one still may, the next round holds back the database's later commands, so that none is left (A-5).
  */
 import { limits } from '../../api/index.ts';
 import type { DatabaseNumber } from '../../base/brand.ts';
@@ -151,7 +151,7 @@ export class RangeChecker implements Stage {
     if (!this.#mayDecide(commit)) return true;
     const ranges = [...commit.ranges.values()];
     const hasFailed = ranges.some(({ passesUntil }) => passesUntil === 0);
-    if (!hasFailed && this.#isInDoubt(commit.command.database, ranges)) {
+    if (!hasFailed && this.#mayBeChanged(commit.command.database, ranges)) {
       // A commit that has got priority holds back its rivals, so it does not wait: its next attempt will pass.
       if (commit.proposal.hasPriority !== true) return false;
       this.#decide(commit, () => 0);
@@ -161,7 +161,7 @@ export class RangeChecker implements Stage {
     return true;
   }
 
-  #isInDoubt(database: DatabaseNumber, ranges: readonly TrackedRange[]): boolean {
+  #mayBeChanged(database: DatabaseNumber, ranges: readonly TrackedRange[]): boolean {
     if (this.#rounds.get(database)?.held !== undefined) return true;
     const ahead = this.#deps.node().commandsAhead();
     return (
@@ -196,7 +196,7 @@ export class RangeChecker implements Stage {
     const waiting: Commit[] = [];
     for (const commit of commits) {
       if (this.#tryDecide(commit)) continue;
-      // The doubt comes from a command that no round holds back, such as a step of a move. A conflict bounds the wait.
+      // No round holds back the command that may change the range, such as a step of a move. A conflict bounds the wait.
       if (held !== undefined && commit === commits[0]) this.#decide(commit, () => 0);
       else waiting.push(commit);
     }

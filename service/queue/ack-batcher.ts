@@ -45,10 +45,7 @@ export class AckBatcher {
 
   #begin(slot: Slot, write: Write): Batch {
     const deliveries: Uint8Array[] = [];
-    let settle: (result: ReturnType<Write>) => void;
-    const failed = new Promise<readonly number[]>((resolve) => {
-      settle = resolve;
-    });
+    const { promise: failed, resolve: settle } = Promise.withResolvers<readonly number[]>();
     const batch = { deliveries, failed, send: (): void => settle(write(deliveries)) };
     this.#open.set(slot, batch);
     this.#clock.soon(() => this.flush(slot));

@@ -38,8 +38,7 @@ export class ListHub implements ListsPort {
     params.checkRange?.();
     const release = watches.reserve(database, [query.start, query.end], user);
     const name = this.#groupNameOf(params);
-    const group = this.#groups.get(name) ?? new ListGroup(query, this.#deps);
-    this.#groups.set(name, group);
+    const group = this.#groups.getOrInsertComputed(name, () => new ListGroup(query, this.#deps));
     const waiter = queue.join({ database, user }, 0);
     const close = (): void => {
       if (!group.remove(list)) return;

@@ -61,10 +61,8 @@ export class Locations {
   }
 
   #neighborsOf({ group, region }: wire.Residence): Map<number, wire.Residence> {
-    const key = `${group} ${region}`;
-    const residents = this.#residents.get(key) ?? { group, region, locations: new Map() };
-    this.#residents.set(key, residents);
-    return residents.locations;
+    const empty = { group, region, locations: new Map() };
+    return this.#residents.getOrInsert(`${group} ${region}`, empty).locations;
   }
 }
 
