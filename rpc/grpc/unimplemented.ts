@@ -3,10 +3,12 @@ import { encodeStatus } from '../../api/wire/index.ts';
 import { grpcCodes, type ErrorCode } from '../../base/error-codes.ts';
 import { describeUnknownMethod } from '../../base/pinned-messages.ts';
 import type { CallFailure } from '../../net/index.ts';
+import { WriteOutcome } from '../../protos/gen/kv.ts';
 
 /** The clients of release 0.6.0 recognize `message` by its first words. */
 export function unimplemented(message: string, code: ErrorCode): CallFailure {
-  const detail = { code, outcome: 'not-applied', retryable: code === 'NO_LEADER' };
+  const outcome = WriteOutcome.WRITE_OUTCOME_NOT_APPLIED;
+  const detail = { code, outcome, retryable: code === 'NO_LEADER' };
   const { details } = encodeStatus({ code: grpcCodes.UNIMPLEMENTED, message, detail });
   return { code: grpcCodes.UNIMPLEMENTED, message, details };
 }

@@ -182,3 +182,7 @@ export class ReplicaKeeper {
     return silentMs > this.#options.electionTimeoutMs;
   }
 }
+
+function replicasOf({ membership }: CoreStatus): readonly (readonly [NodeId, Member])[] {
+  return [...membership.members].filter(([, { isReplica }]) => isReplica);
+}

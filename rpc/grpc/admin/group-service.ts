@@ -38,8 +38,7 @@ export class GroupService {
     const survey = await this.#groups.surveyForRestore(deadline);
     const database =
       databaseId === '' ? undefined : this.#catalog.requireNumber(requireUuid(databaseId));
-    // Without `isDirect`, the command of release 0.6.0 would load the data into the first group.
-    return { isDirect: true, ...planRestore(survey, { database, ...needs }) };
+    return planRestore(survey, { database, ...needs });
   }
 
   abortLoad({ databaseId, group }: wire.AbortLoadRequest): Change {

@@ -18,7 +18,7 @@ import {
 } from '../../../api/model/index.ts';
 import { whereToJson } from '../../../api/tagged-json/index.ts';
 import { requireValid } from '../../../api/wire/index.ts';
-import type { DatabaseNumber, MonotonicMs } from '../../../base/brand.ts';
+import type { MonotonicMs } from '../../../base/brand.ts';
 import { reasonOf } from '../../../base/errors.ts';
 import type * as wire from '../../../protos/gen/signing.ts';
 import { keysTooLarge, type Grant } from '../../../service/index.ts';

@@ -22,6 +22,8 @@ type RestoreNeeds = {
 type RestorePlan = {
   readonly group: string;
   readonly region: string;
+  /** Without this, the command of release 0.6.0 would load the data into the first group. */
+  readonly isDirect: true;
   readonly isLost: boolean;
   readonly clusterVersion: number;
 };
@@ -71,7 +73,15 @@ function planIn(group: SurveyedGroup, first: SurveyedGroup, needs: Needs): Resto
   if (state) return new GroupConflictError(`group ${group.name} ${state}`);
   const region = boundTo ?? (isInRegion(group, needs.region) ? needs.region : '');
   const clusterVersion = Math.min(clusterVersionOf(first), clusterVersionOf(group));
-  return findRefusal(group, needs) ?? { group: group.name, isLost, region, clusterVersion };
+  return (
+    findRefusal(group, needs) ?? {
+      group: group.name,
+      isDirect: true,
+      isLost,
+      region,
+      clusterVersion,
+    }
+  );
 }
 
 function findStateObstacle(group: SurveyedGroup, region = ''): string | undefined {

@@ -68,7 +68,6 @@ beforeEach(() => {
           return asLogIndex(applied);
         },
         attempt: (read) => attempt(read),
-        clusterVersion: 2,
         mustAwaitReclaim: () => false,
         findBlob: () => undefined,
         readBlobChunk: () => undefined,

@@ -59,9 +59,6 @@ export class QueueNode {
         get appliedIndex() {
           return machine.lastApplied;
         },
-        get clusterVersion() {
-          return machine.clusterVersion;
-        },
         get appliedTerm() {
           return machine.lastAppliedTerm;
         },
