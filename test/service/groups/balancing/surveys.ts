@@ -12,7 +12,7 @@ export function surveyOf(groups, given) {
     region: '',
     movedMs: 0,
     writesPerSecond: 0,
-    writesPerHour: 3600 * (each.writesPerSecond ?? 0),
+    writesPerHour: 3600 * (each?.writesPerSecond ?? 0),
     bytes: 0,
     ...each,
   }));

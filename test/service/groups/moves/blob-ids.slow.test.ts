@@ -7,7 +7,7 @@ import { metaAppliedKey, metaIdsKey } from '../../../../storage/kv/model/keyspac
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
 import { term } from '../../../support/storage/driven-machine.ts';
 import { atomic } from '../../../support/storage/kv-fixture.ts';
-import { GroupWorld, uuidOf } from '../group-world.ts';
+import { GroupWorld } from '../group-world.ts';
 
 const names = Array.from({ length: 10 }, (_, at) => `file${at}`);
 const begin = (group, database) => group.apply({ kind: 'beginBlob', database }).blob;
@@ -50,8 +50,8 @@ async function repeatIds(group) {
   await group.restart();
 }
 
-async function withBlobs() {
-  const world = await GroupWorld.open(2, 6);
+async function withBlobs(version = 6) {
+  const world = await GroupWorld.open(2, version);
   const [shop, other] = [await world.create('shop', 'g2'), await world.create('other', 'g2')];
   const upload = begin(world.g2, shop);
   for (const name of names) store(world.g2, shop, name);
@@ -101,22 +101,16 @@ test('blobs move into a group that uses their ids, and move on', async () => {
 });
 
 test('a blob that cluster version 3 destroyed is reported as lost, and its key can be deleted', async () => {
-  const { g1 } = await GroupWorld.open(1, 3);
-  const [shop, other] = ['shop', 'other'].map((name) => {
-    g1.apply({ kind: 'createDatabase', id: uuidOf(name), name });
-    return g1.machine.catalog.findByName(name).number;
-  });
-  begin(g1, shop);
-  for (const name of names) store(g1, shop, name);
-  await repeatIds(g1);
-  const [, aborted, stored] = [other, other, other, shop].map((database) => begin(g1, database));
-  g1.apply({ kind: 'abortBlob', database: other, blob: aborted });
-  commit(g1, other, 'empty', { kind: 'setBlob', blob: stored, bytes: 0 });
+  const { g2, shop, other } = await withBlobs(3);
+  await repeatIds(g2);
+  const [, aborted, stored] = [other, other, other, shop].map((database) => begin(g2, database));
+  g2.apply({ kind: 'abortBlob', database: other, blob: aborted });
+  commit(g2, other, 'empty', { kind: 'setBlob', blob: stored, bytes: 0 });
   for (const name of names.slice(0, 3))
-    expect(() => read(g1, shop, name)).toThrow('the content is lost');
-  expect(remove(g1, shop, names[0])).toBe('committed');
-  g1.apply({ kind: 'raiseClusterVersion', term, version: 6 });
-  expect(remove(g1, shop, names[1])).toBe('committed');
-  expect(g1.machine.findBlob(other, encodeKey(['empty']))?.blob).toBe(stored);
-  expectIntact(g1, shop, names.slice(3));
+    expect(() => read(g2, shop, name)).toThrow('the content is lost');
+  expect(remove(g2, shop, names[0])).toBe('committed');
+  g2.apply({ kind: 'raiseClusterVersion', term, version: 6 });
+  expect(remove(g2, shop, names[1])).toBe('committed');
+  expect(g2.machine.findBlob(other, encodeKey(['empty']))?.blob).toBe(stored);
+  expectIntact(g2, shop, names.slice(3));
 });

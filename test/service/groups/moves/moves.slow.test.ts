@@ -301,6 +301,8 @@ test.each([
     else world.g1.apply(set(0, 'c'));
     if (state === 'leaving') step?.copy?.records.splice(0);
   };
+  // The digest in a response would show the loss earlier.
+  world.afterCall = ({ step }, response) => step?.copy && (response.received = undefined);
   await world.g1.administer({ move: { database: 0, group: 'g2' } });
   await world.pass(3000);
   expect((await world.g1.overview()).moves[0].problem).toContain(problem);
@@ -423,12 +425,13 @@ test.each([1, 2, 3])(
     expect([world.ownersOf(database), new Set(slots).size]).toEqual([['g1'], 2]);
 
     // Upkeep follows the keys inside indexes and deleted ranges, and both databases began with the same data.
+    // Only the schedules of the replaced data are paused.
     await g1.restart();
     await g1.driven.cleanUp();
     const stored = [...(await g1.records('dnpqr'))];
     const [moved, original] = slots.map((slot) =>
       stored.flatMap(([each, record]) =>
-        wordAt(each, 1) === slot ? [[each[0] + each.slice(5), record]] : [],
+        wordAt(each, 1) === slot ? [[each[0] + each.slice(5), record.replace(/ paused$/, '')]] : [],
       ),
     );
     expect(moved).toEqual(original);

@@ -68,19 +68,20 @@ test.each([1, 2])(
   },
 );
 
-test('a move that writes outrun says so, and gives up its attempt', async () => {
+test('a move that writes outrun says so, and its sender gives up its worker', async () => {
   const world = await filled(40);
-  let freeAt = 0;
+  let [freeAt, senderCount] = [0, 0];
   world.beforeCall = async ({ step }) => {
     const now = world.clock.monotonic();
+    if (step?.action === 'arrive') senderCount += 1;
     if (step?.copy) await pause(world.clock, (freeAt = Math.max(freeAt, now) + 500) - now);
   };
   keepWriting(world, 30);
   await begin(world, 0, 'g2');
-  const { epoch } = world.g1.directory.locationOf(0);
   await world.pass(15_000);
   expect(await problemsOf(world)).toEqual(['the database changes faster than the target takes it']);
-  await world.until(() => world.g1.directory.locationOf(0).epoch > epoch, 60_000);
+  expect(senderCount).toBe(1);
+  await world.until(() => senderCount > 1, 60_000);
 });
 
 test('a move whose target stops responding says so before its call times out', async () => {

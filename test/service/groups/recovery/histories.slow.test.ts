@@ -166,7 +166,8 @@ describe('another group that is put back', () => {
     const database = await world.create('app', 'g2');
     put(world.g2, database, 'a');
     const putBack = await world.g2.copy();
-    await world.g1.write(drop('app'));
+    world.g2.isDown = true;
+    world.g1.apply(drop('app'));
     await world.g1.driven.cleanUp();
     upgrade(world.g1);
     await world.g1.restart();
