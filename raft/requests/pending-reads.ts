@@ -13,7 +13,7 @@ const readersMax = 50_000;
 export type SettleRead = {
   (ticket: ReadTicket | undefined): void;
   /** While apply waits, the ticket may come before its index is applied. The reader then checks those entries (Q-14). */
-  mayPass?: boolean;
+  mayReadBeforeApply?: boolean;
 };
 
 type Waiting = { readonly ticket: ReadTicket; readonly readers: SettleRead[] };
@@ -92,11 +92,12 @@ export class PendingReads {
   /** The entries up to `committed` are in this node's log for good, and wait for storage. */
   onApplyBlocked(committed: number): void {
     const isDue = ({ ticket, readers }: Waiting): boolean =>
-      ticket.readIndex <= committed && readers.some(({ mayPass }) => mayPass === true);
+      ticket.readIndex <= committed &&
+      readers.some(({ mayReadBeforeApply }) => mayReadBeforeApply === true);
     for (const { ticket, readers } of this.#take(isDue)) {
-      const others = readers.filter(({ mayPass }) => mayPass !== true);
+      const others = readers.filter(({ mayReadBeforeApply }) => mayReadBeforeApply !== true);
       if (others.length > 0) this.serveWhenApplied(ticket, others);
-      for (const settle of readers) if (settle.mayPass === true) settle(ticket);
+      for (const settle of readers) if (settle.mayReadBeforeApply === true) settle(ticket);
     }
   }
 

@@ -20,7 +20,7 @@ export function identifyHandler(
         call.fail(failureOf(refusal));
         return;
       }
-      const { clusterId = '', clusterVersion = 1 } = gateway.status();
+      const { clusterId = '', clusterVersion } = gateway.status();
       const response = wire.IdentifyResponse.encode({
         clusterId: relay?.routing.publicClusterId ?? clusterId,
         clusterVersion,

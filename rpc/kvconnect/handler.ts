@@ -208,7 +208,7 @@ class KvConnect {
   }
 
   #identify(database: string | undefined): NodeIdentity {
-    const { clusterId = '', clusterVersion = 1 } = this.#deps.gateway.status();
+    const { clusterId = '', clusterVersion } = this.#deps.gateway.status();
     return {
       clusterId: this.#deps.relay?.routing.publicClusterId ?? clusterId,
       clusterVersion,

@@ -45,8 +45,8 @@ function supportedVersions(body: Uint8Array): readonly unknown[] | undefined {
 /** What a node adds for a client that sends the header `kvorum-identify`. `database` is the name in the path. */
 export type NodeIdentity = {
   readonly clusterId: string;
-  readonly clusterVersion: number;
   readonly latestClusterVersion: number;
+  readonly clusterVersion: number | undefined;
   readonly database: string | undefined;
 };
 

@@ -82,8 +82,9 @@ export class Mover {
     const now = this.#context.deps.clock.monotonic();
     const startedAt = this.#workers.get(database)?.startedAt ?? now;
     const advancedAt = sender?.advancedAt ?? startedAt;
-    const { problem, isTransient = false } = this.#failures.get(database) ?? {};
-    const failure = isTransient && advancedAt - startedAt > stalledMsMin ? undefined : problem;
+    const last = this.#failures.get(database);
+    const isOver = last?.isTransient === true && advancedAt - startedAt > stalledMsMin;
+    const failure = isOver ? undefined : last?.problem;
     const isStalled = now - advancedAt > stalledMsMin;
     const cause = sender?.hindrance ?? failure ?? 'a group does not respond';
     return {

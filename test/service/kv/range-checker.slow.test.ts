@@ -13,7 +13,6 @@ import {
 } from '../../../storage/index.ts';
 import type { AtomicCommand, ClientCommand } from '../../../storage/index.ts';
 import { uuidOf } from '../../support/rpc/catalog-fixture.ts';
-import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { creationOf, deleteUsers, key, setUser } from './indexed-users.ts';
 import { commitOf, mutation, ResolvingLeader } from './resolving-leader.ts';
 
@@ -146,7 +145,6 @@ describe.each(Object.entries(timings))('a write that is %s', (_, race) => {
   ])(
     'and %s in %j decides a count, with atLeast: %s',
     async (_name, bounds, atLeast, write, result) => {
-      await raiseVersion(leader.node, 5);
       const check = countCheckOf((await leader.list(...bounds)).range, { count: 1, atLeast });
       expect(await race(commitOf([], write), commitOf([check], mark))).toMatchObject(result);
     },

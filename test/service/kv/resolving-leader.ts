@@ -11,7 +11,7 @@ import type {
   CommandCheck,
   CommandResult,
 } from '../../../storage/index.ts';
-import { raiseVersion, startKvNode, type KvNode } from '../../support/rpc/kv-node.ts';
+import { startKvNode, type KvNode } from '../../support/rpc/kv-node.ts';
 import { creationOf, key } from './indexed-users.ts';
 
 export function mutation(
@@ -35,7 +35,6 @@ export class ResolvingLeader {
   /** `users` has the indexes `email`, which is unique, and `room`. `scores` has `top`, on the whole value. */
   static async start(): Promise<ResolvingLeader> {
     const leader = new ResolvingLeader(await startKvNode());
-    await raiseVersion(leader.node, 4);
     await leader.apply(creationOf('email'), creationOf('room', 'room', false), {
       kind: 'createIndex',
       database: 0,

@@ -62,6 +62,7 @@ beforeEach(() => {
   });
   hub = new QueueHub({
     clock,
+    leaseOf: () => undefined,
     gateway: {
       state: {
         get appliedIndex() {

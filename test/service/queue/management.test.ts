@@ -4,7 +4,6 @@ import { queueMethods } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { invoke, routesOf, type Caller } from '../../../rpc/grpc/routes.ts';
 import { defaultAccess } from '../../../service/access/access.ts';
-import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 
 let node: QueueNode;
@@ -109,11 +108,7 @@ test('a receive whose client has left takes no message', async () => {
   expect(await abandoned).toEqual({ messages: [] });
 });
 
-test.each([
-  [2, ['', '', '', '']],
-  [3, ['€'.repeat(341), 'second', 'the consumer disconnected', 'the lease expired']],
-])('dead letters at cluster version %d', async (version, expected) => {
-  await raiseVersion(node.kv, version);
+test('a dead letter says why its last attempt failed', async () => {
   await node.enqueue(['leased', 'a', 'b', 'left'], { backoffMs: [] });
   await call('Receive', { leaseMs: 1000 });
   const consumer = await node.listen();
@@ -123,7 +118,12 @@ test.each([
   await node.kv.clock.advance(10);
   consumer.abort();
   await node.kv.clock.advance(2000);
-  expect(await errors()).toEqual(expected);
+  expect(await errors()).toEqual([
+    '€'.repeat(341),
+    'second',
+    'the consumer disconnected',
+    'the lease expired',
+  ]);
 });
 
 test.each([

@@ -5,7 +5,6 @@ import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/index.ts';
 import { encodeCommand, type Command } from '../../../storage/index.ts';
-import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 import { comeBack, leave, seal, stay } from '../kv/move-commands.ts';
 
@@ -14,7 +13,6 @@ const order = { orderingKey: 'order/7' };
 let node: QueueNode;
 beforeEach(async () => {
   node = await QueueNode.start();
-  await raiseVersion(node.kv, 5);
 });
 
 const advance = (ms: number) => node.kv.clock.advance(ms);

@@ -4,13 +4,11 @@ import { queueMethods } from '../../../api/index.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { invoke, routesOf } from '../../../rpc/grpc/routes.ts';
 import { defaultAccess } from '../../../service/access/access.ts';
-import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode } from '../../support/rpc/queue-node.ts';
 
 let node: QueueNode;
 beforeEach(async () => {
   node = await QueueNode.start();
-  await raiseVersion(node.kv, 4);
 });
 
 type Methods = typeof queueMethods;
@@ -163,8 +161,7 @@ async function work(count: number, afterEach = async () => {}): Promise<readonly
   return consumer.texts;
 }
 
-test('from cluster version 5, a released message does not wait for a steady backlog of later ones', async () => {
-  await raiseVersion(node.kv, 5);
+test('a released message does not wait for a steady backlog of later ones', async () => {
   await node.enqueue(
     Array.from({ length: 10 }, (_, step) => `${step}`),
     ada,
@@ -174,8 +171,7 @@ test('from cluster version 5, a released message does not wait for a steady back
   expect(texts.filter((text) => text !== 'x').join('')).toBe('0123456789');
 });
 
-test('from cluster version 5, the older backlog of a key gets only every other turn', async () => {
-  await raiseVersion(node.kv, 5);
+test('the older backlog of a key gets only every other turn', async () => {
   await node.enqueue(thousand, ada);
   await node.kv.clock.advance(1000);
   await node.enqueue(['a', 'b', 'c']);

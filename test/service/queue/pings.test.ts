@@ -3,14 +3,12 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import * as wire from '../../../protos/gen/queue.ts';
 import { defaultAccess } from '../../../service/index.ts';
-import { raiseVersion } from '../../support/rpc/kv-node.ts';
 import { QueueNode, type QueueServer } from '../../support/rpc/queue-node.ts';
 
 const once = { backoffMs: [] };
 let node: QueueNode;
 beforeEach(async () => {
   node = await QueueNode.start();
-  await raiseVersion(node.kv, 5);
 });
 
 const advance = (ms: number) => node.kv.clock.advance(ms);

@@ -3,7 +3,7 @@ import { RateLimitedError } from '../../../api/errors.ts';
 import { asMonotonicMs } from '../../../base/brand.ts';
 import { LocalReads } from '../../../service/index.ts';
 import { encodeCommand } from '../../../storage/index.ts';
-import { raiseVersion, startKvNode } from '../../support/rpc/kv-node.ts';
+import { startKvNode } from '../../support/rpc/kv-node.ts';
 import { atomic, bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 
 const times = { deadline: asMonotonicMs(60_000) };
@@ -16,7 +16,6 @@ function sets(count: number) {
 
 async function startLimited() {
   const node = await startKvNode();
-  await raiseVersion(node, 3);
   const quota = { readsPerSecond: 10, writesPerSecond: 10 };
   await node.run(node.gateway.write({ kind: 'setQuota', database: 0, quota }, times));
   return node;

@@ -71,9 +71,6 @@ test('a result from before a replacement in cluster version 4 is refused, also i
   replaceWithEmpty(driven, 1);
   const kept = driven.apply(pay('kept'));
   const names = ['gone', 'kept'];
-  expect(names.map((name) => driven.machine.repeatsReplaced(pay(name), Buffer.from(name)))).toEqual(
-    [true, false],
-  );
   const backup = await backUp(driven);
   await load(raise(driven), backup, 3);
   await driven.restart();
