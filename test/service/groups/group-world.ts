@@ -8,7 +8,7 @@ import { decodeCommand, groupWire as wire } from '../../../storage/index.ts';
 import { detachState } from '../../../storage/kv/seeded-state.ts';
 import { immediateClock } from '../../support/immediate-clock.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { DrivenMachine, term } from '../../support/storage/driven-machine.ts';
+import { DrivenMachine } from '../../support/storage/driven-machine.ts';
 import { openMachine } from '../../support/storage/kv-fixture.ts';
 
 const overWire = (codec, message) => codec.decode(codec.encode(message).finish());
@@ -240,8 +240,7 @@ export class GroupWorld {
   }
 
   async start(name) {
-    const driven = await DrivenMachine.open();
-    driven.apply({ kind: 'raiseClusterVersion', term, version: this.version });
+    const driven = await DrivenMachine.open(undefined, this.version);
     this[name] = new TestGroup(this, name, driven);
     this.all.push(this[name]);
     return this[name];

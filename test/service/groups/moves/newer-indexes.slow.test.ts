@@ -2,19 +2,17 @@
 import { expect, test } from 'vitest';
 import { encodeKey } from '../../../../api/model/index.ts';
 import { readForLoad } from '../../../../storage/index.ts';
-import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
+import { DrivenMachine } from '../../../support/storage/driven-machine.ts';
 
 const definition = { name: 'by', prefix: encodeKey(['u']), fields: ['hash'], unique: true };
-const raise = (group, version) => group.apply({ kind: 'raiseClusterVersion', term, version });
 
 test.each([
   [4, 4, true],
   [4, 3, undefined],
   [3, 4, undefined],
 ])('restored from version %i into %i, it reads buffers: %s', async (from, to, readsBuffers) => {
-  const [source, target] = [await DrivenMachine.open(), await DrivenMachine.open()];
-  raise(source, from);
-  raise(target, to);
+  const source = await DrivenMachine.open(undefined, from);
+  const target = await DrivenMachine.open(undefined, to);
   source.apply({ kind: 'createIndex', database: 0, ...definition });
   const actions = [{ kind: 'begin', name: 'copy' }];
   for await (const { action } of readForLoad(source.machine, 0)) actions.push(action);
