@@ -158,9 +158,6 @@ function makeDispatcher(
       get appliedIndex() {
         return stateMachine.lastApplied;
       },
-      get clusterVersion() {
-        return stateMachine.clusterVersion;
-      },
       get appliedTerm() {
         return stateMachine.lastAppliedTerm;
       },

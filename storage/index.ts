@@ -287,7 +287,6 @@ export {
 export type { RebuildSources } from './repair/repair.ts';
 export { hasAllResults } from './kv/load/load-results.ts';
 export { inheritResults, readEarlierResults } from './kv/results/inherited.ts';
-export { knownReplacementOf, resultSpaceOf } from './kv/migrations/old-replacements.ts';
 export { callerOf } from './kv/results/result-record.ts';
 export { keyInSpace, recordsInSpace } from './kv/results/space-change.ts';
 export type { ResultSpace } from './kv/catalog/result-spaces.ts';

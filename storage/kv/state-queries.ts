@@ -34,8 +34,6 @@ import { storageRange } from './changes/change-range.ts';
 import type { KeyText } from './model/keyspace.ts';
 import type { EncodedRange } from './read/reader.ts';
 import type { StoredEntry } from './model/record.ts';
-import { knownReplacementOf } from './migrations/old-replacements.ts';
-import { plainSpace } from './catalog/result-spaces.ts';
 import { findFirstResult, idempotencyKey } from './session/idempotency.ts';
 import { findSnapshotMarker } from './snapshot/snapshot-marker.ts';
 import type { Touches } from './touches/touches.ts';
@@ -217,15 +215,6 @@ export abstract class StateQueries {
     if (request === undefined) return find(idempotencyKey(results.space, key)) !== undefined;
     const first = findFirstResult(request, key, results, find);
     return first !== undefined && first.kind !== 'keyReused';
-  }
-
-  /** Before cluster version 5, returns true for a repeat to which apply would give a result of replaced data. */
-  repeatsReplaced(request: AtomicCommand, key: Uint8Array): boolean {
-    const { catalog, find } = this.state.executor;
-    const doubtfulBefore = knownReplacementOf(catalog, request.database);
-    if (doubtfulBefore === 0) return false;
-    const results = { ...plainSpace(request.database), doubtfulBefore };
-    return findFirstResult(request, key, results, find)?.kind === 'sessionRefused';
   }
 
   /** The number of uploaded blobs, including unfinished ones and those that await removal. */

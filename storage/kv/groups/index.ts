@@ -24,13 +24,12 @@ export {
   locationsIn,
   toStoredRecords,
 } from '../directory/group-records.ts';
-export { awaitsRestore, claimBeforeSwap, forcedEpochs } from './lost-database.ts';
+export { awaitsRestore, forcedEpochs } from './lost-database.ts';
 export { provesStale } from './fence.ts';
 export {
   deriveNumber,
   forkedAtMs,
   generationOf,
-  hasHistories,
   hasWritten,
   isNewerGroup,
   ownedEpochOf,
@@ -39,6 +38,5 @@ export { decodeDatabase, decodeToken } from '../catalog/catalog-record.ts';
 export { databaseKey, databasesPrefix, dropOrderKey, tokensPrefix } from '../model/keyspace.ts';
 export { acquiredIn, isCompleteCopy, isServed, neverHeld } from '../directory/ownership.ts';
 export type { Ownership } from '../directory/ownership.ts';
-export { placeBlobs } from './place-blobs.ts';
 export { keyInSlot, recordsInSlot } from './slot-change.ts';
 export type { SlotChange } from './slot-change.ts';

@@ -9,7 +9,7 @@ import { plainSpace, type ResultSpace, type SpaceChanges } from '../catalog/resu
 type Reads = Pick<CatalogReads, 'slots' | 'directory'>;
 
 /** Returns the index in the versionstamp of the database's last replacement; 0 if a move has hidden that index. */
-export function knownReplacementOf({ slots, directory }: Reads, database: DatabaseNumber): number {
+function knownReplacementOf({ slots, directory }: Reads, database: DatabaseNumber): number {
   const since = slots.replacedAt(database);
   const hasArrived = acquiredIn(directory.ownershipOf(database)) > 0;
   return since > 0 && (!hasArrived || slots.isSwapped(database))

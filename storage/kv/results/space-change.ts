@@ -2,19 +2,14 @@
 import type { Writes } from '../effects.ts';
 import { idempotencyPrefix, type KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
-import { decodeResponse, encodeResponse } from '../model/session-record.ts';
+import { decodeResponse } from '../model/session-record.ts';
 import { decodeResult, encodeResult, isCommittedBefore, resultsPrefix } from './result-record.ts';
 
 export type SpaceChange = {
   readonly to: number;
   /** That of the old space. The results carry the doubt from here on. */
   readonly doubtfulBefore?: number;
-  /** For a group below cluster version 5. That group refuses the repeat of a request that named another number. */
-  readonly isPlain?: boolean;
 };
-
-/** A plain record cannot be doubtful. With this digest, a repeat is refused as another request with the same key. */
-const noDigest = { high: 0, low: 0 };
 
 export function keyInSpace(key: KeyText, space: number): KeyText {
   if (!key.startsWith(idempotencyPrefix)) return key;
@@ -23,18 +18,13 @@ export function keyInSpace(key: KeyText, space: number): KeyText {
 }
 
 export function resultInSpace(key: KeyText, record: RecordText, change: SpaceChange): RecordText {
-  const { to, doubtfulBefore = 0, isPlain = false } = change;
+  const { to, doubtfulBefore = 0 } = change;
   const stored = decodeResult(key, record);
   const isDoubtful =
     stored.isDoubtful ||
     (doubtfulBefore > 0 &&
       isCommittedBefore(decodeResponse(stored.response).result, doubtfulBefore));
-  const head = isPlain ? { database: to, caller: '', isDoubtful: false } : { isDoubtful };
-  const response =
-    isPlain && isDoubtful
-      ? encodeResponse(0, { ...decodeResponse(stored.response), digest: noDigest })
-      : stored.response;
-  return encodeResult(resultsPrefix(to), { ...stored, ...head, response });
+  return encodeResult(resultsPrefix(to), { ...stored, isDoubtful });
 }
 
 export function recordsInSpace(records: Writes, change: SpaceChange): Writes {

@@ -5,7 +5,7 @@ const booked = { bookings: true, seedsMax: 200 } as const;
 const ignoresUnapplied = {
   ...booked,
   file: 'service/kv/range-checker',
-  find: `this.#isInDoubt(commit.command.database, ranges)`,
+  find: `this.#mayBeChanged(commit.command.database, ranges)`,
   replace: `false`,
   foundAs: 'A-1',
 };
