@@ -269,7 +269,6 @@ class ProgramRun {
         'origins whose pages may call the nodes, such as http://localhost:5173',
       )
       .option('--no-console', 'do not start the web console')
-      .addOption(new Option('--chaos').hideHelp())
       .addHelpText('after', upHelp)
       .action(async (options: Readonly<Record<string, string>>, command: Command) => {
         const { io } = this.#deps;
@@ -292,7 +291,6 @@ class ProgramRun {
           quiet,
           color,
           verbose,
-          chaos: 'chaos' in options,
           hasConsole: command.getOptionValue('console') === true,
           consolePort: options['consolePort'],
         });

@@ -1,6 +1,5 @@
 /** The Raft groups of the running cluster. */
 import type { GroupsOverview } from '../../api/index.ts';
-import { KvorumError } from '../../base/errors.ts';
 import { locateMember } from '../../net/index.ts';
 import type { BackupContext } from './context.ts';
 
@@ -13,17 +12,12 @@ export async function listGroups({
   client,
   options: { endpoints },
 }: BackupContext): Promise<readonly LiveGroup[]> {
-  try {
-    const { groups, detached, ownGroup } = await client.groups.list();
-    const places = { namedBy: endpoints[0] ?? '', endpoints };
-    return groups
-      .filter(({ name, state }) => (detached ? name === ownGroup : state !== 'joining'))
-      .map((group) => ({
-        endpoints: group.nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)),
-        ...group,
-      }));
-  } catch (error) {
-    if (error instanceof KvorumError && error.code === 'UPGRADE_REQUIRED') return [];
-    throw error;
-  }
+  const { groups, detached, ownGroup } = await client.groups.list();
+  const places = { namedBy: endpoints[0] ?? '', endpoints };
+  return groups
+    .filter(({ name, state }) => (detached ? name === ownGroup : state !== 'joining'))
+    .map((group) => ({
+      endpoints: group.nodes.map(({ grpcAddress }) => locateMember(grpcAddress, places)),
+      ...group,
+    }));
 }

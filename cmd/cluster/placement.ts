@@ -129,7 +129,7 @@ async function setPlacement(
   return exitCodes.done;
 }
 
-/** Regions are recorded only from cluster version 2 on. Until then the nodes' own count, and the leader says what is amiss. */
+/** The leader of a new cluster may not have recorded the regions yet. Until then, each node's own report counts. */
 async function locate(
   { client, options }: Context,
   { members }: ClusterMembers,

@@ -89,7 +89,7 @@ function readValue(name: string, node: unknown, document: Yaml.Document): Parsed
   const value = resolve(node);
   if (value === undefined)
     return { problem: `${String(node)} refers to no anchor; put it in quotes` };
-  // Version 0.1 took `data: 01` for the directory `1`. Either guess could start the node without its data.
+  // `data: 01` may mean the directory `01` or `1`. Either guess could start the node without its data.
   if (
     name === 'data' &&
     isScalar(value) &&

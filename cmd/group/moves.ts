@@ -50,7 +50,9 @@ export async function moveDatabase(
     : usual + (isAside ? `, and delete the copy that ${to} has set aside` : '');
   const hasCopy = overview.copies.some((copy) => copy.database === name);
   const awaitsRestore = force && !empty && !hasCopy && overview.ownerless.includes(name);
-  if (awaitsRestore) await requireRestorable(context, id, to);
+  // Refuses a group into which the database could not be restored afterwards.
+  if (awaitsRestore)
+    await client.catalog.planRestore({ databaseId: id, replaces: true, group: to });
   if (!stays) warnOfTarget(context, overview, to);
   if (dryRun) {
     await output.printResult(`would ${preview}`, { dryRun: true, preview });
@@ -78,18 +80,6 @@ export async function moveDatabase(
       `warning: ${name} is unavailable until you run: kvorum backup restore SOURCE --replace ${name}\n`,
     );
   return exitCodes.done;
-}
-
-async function requireRestorable(
-  { client }: Context,
-  databaseId: string,
-  group: string,
-): Promise<void> {
-  if (await client.catalog.planRestore({ databaseId, replaces: true, group })) return;
-  throw new CommandError(
-    'no group has a copy, and the node runs an older release, which would serve an empty database. Finish the upgrade, or accept that with --empty',
-    { exitCode: exitCodes.otherError, code: 'GROUP_CONFLICT' },
-  );
 }
 
 /** The operator may know better, so the command goes on. */

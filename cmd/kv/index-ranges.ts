@@ -11,7 +11,7 @@ export async function requireOutsideIndexes(context: Context, range: PartsRange)
   // The end is exclusive, so an index's bare name lies before the index.
   const names = prefix.length > 0 ? [prefix[0]] : [start[0], end.length > 1 ? end[0] : undefined];
   if (!names.some((name) => typeof name === 'string')) return;
-  const indexes = await new IndexCalls(context.client).listIfSupported();
+  const indexes = await new IndexCalls(context.client).list();
   // A failed index may have released its name, which the node decides.
   const index = indexes.find(({ name, state }) => names.includes(name) && state !== 'failed');
   if (index === undefined) return;

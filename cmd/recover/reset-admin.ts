@@ -146,7 +146,7 @@ async function send(
     // Without a cause the node was reached, so it may have done part of the work.
     const mayHaveRun = error.cause === undefined;
     const advice = mayHaveRun
-      ? 'the reset may be incomplete, and is safe to repeat. It needs a leader, and a node newer than 0.1.0'
+      ? 'the reset may be incomplete, and is safe to repeat. It needs a leader'
       : "check that the node runs, and that --peer and the credentials are the node's";
     throw new CommandError(`${error.message}; ${advice}`, {
       exitCode: mayHaveRun ? exitCodes.outcomeUnknown : exitCodes.unavailable,

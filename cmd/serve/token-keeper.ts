@@ -1,7 +1,6 @@
 /**
  * Creates the token in a node's token file once the cluster has a leader. Several nodes may try at every start, but
- * they derive the same id, so the token is created only once. From cluster version 2 on, a revoked token is not
- * recreated.
+ * they derive the same id, so the token is created only once. A revoked token is not recreated.
  */
 import type { MonotonicMs } from '../../base/brand.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
@@ -14,7 +13,6 @@ import type { TokenRequest } from '../../api/index.ts';
 /** How long one attempt waits for a leader, and the pause before the next. */
 const attemptMs = 10_000;
 const pauseMs = 1000;
-const fullPauseMs = 5000;
 
 const files = {
   full: { name: 'token file', scope: 'the default database' },
@@ -93,9 +91,6 @@ export class TokenKeeper {
         return;
       }
       logger.error({ err: error }, `failed to create the token from the ${name}`);
-      // From cluster version 4 on, the tokens of token files are counted apart.
-      if (error.code === 'CATALOG_FULL')
-        this.#timer = clock.after(fullPauseMs, () => void this.#attempt());
     }
     this.#isSettled = true;
   }

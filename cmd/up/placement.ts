@@ -37,7 +37,6 @@ export async function settlePlacement(
       if (isSettled(await view())) break;
     } catch (error) {
       if (!(error instanceof KvorumError)) throw error;
-      // A new cluster also refuses for a moment, until it has reached the cluster version of regions.
       failure = error;
       if (finalCodes.has(error.code)) break;
     }

@@ -20,8 +20,6 @@ export type UpOptions = ShapeFlags &
   CommonOptions & {
     /** The default database's token. Undefined: the stored one, or a new one. */
     readonly token: string | undefined;
-    /** Has no effect: every cluster of several nodes can be partitioned. Release 0.1.0 needed it for that. */
-    readonly chaos: boolean;
     /** False with `--no-read-leases`. */
     readonly hasReadLeases: boolean;
     readonly hasConsole: boolean;
@@ -47,9 +45,6 @@ export async function up(options: UpOptions, deps: UpDeps): Promise<ExitCode> {
   if ('problems' in decided) throw new UsageError(decided.problems.join('\n'));
   if (recorded.shape !== undefined) directory.requireAllGroups(decided.shape, recorded.shape);
   const placement = valueOf('--no-read-leases', decidePlacement(options, decided.shape));
-  if (options.chaos && decided.shape.nodes === 1) {
-    throw new UsageError('--chaos: a cluster of one node has no links; use it with more nodes');
-  }
   if (!options.hasConsole && options.consolePort !== undefined) {
     throw new UsageError('--console-port and --no-console exclude each other');
   }

@@ -18,7 +18,7 @@ import { asLogIndex } from '../../base/brand.ts';
 import type { ChangeResult, ChangeRequest, TokenRequest } from '../../api/admin.ts';
 import type { DatabaseEntry, TokenEntry } from '../../client/core/admin/catalog-client.ts';
 import type { PlacementRequest } from '../../api/placement.ts';
-import type { AtomicResult } from '../../api/model/index.ts';
+import { latestClusterVersion, type AtomicResult } from '../../api/model/index.ts';
 import { idOf, sampleMembers } from './node-status.ts';
 import type { ClusterMembers, NodeStatus } from '../../api/index.ts';
 
@@ -264,9 +264,10 @@ export class FakeClient {
     this.databaseList.push({ name, id, createdMs: 1_700_000_000_000 });
   }
 
-  /** Like a node of an older release. */
-  async planRestore(): Promise<void> {
+  async planRestore(): ReturnType<ClusterClient['catalog']['planRestore']> {
     await this.#hangOrFail();
+    const [{ clusterVersion = latestClusterVersion } = {}] = this.statuses.values();
+    return { group: 'g1', region: '', isDirect: true, isLost: false, clusterVersion };
   }
 
   async loadDatabase(): Promise<void> {

@@ -1,5 +1,6 @@
 /** Sample node statuses, for tests that override only a few fields. */
 import { asClusterId, asLogIndex, asNodeId, asTerm } from '../../base/brand.ts';
+import { latestClusterVersion } from '../../api/model/index.ts';
 import type { ClusterMembers, NodeStatus } from '../../api/index.ts';
 
 const names = ['n1', 'n2', 'n3'];
@@ -19,7 +20,9 @@ export function sampleStatus(name: string, own: Partial<NodeStatus> = {}): NodeS
     clusterId: asClusterId('49ff576565a619c7b2fbcb4ffa5bccc2'),
     nodeId: idOf(name),
     name,
-    version: '0.1.0',
+    version: '0.7.0',
+    clusterVersion: latestClusterVersion,
+    maxClusterVersion: latestClusterVersion,
     role: 'follower',
     term: asTerm(3),
     leaderId: idOf('n1'),

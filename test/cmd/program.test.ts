@@ -203,7 +203,6 @@ test('up receives its own options and the global ones', async () => {
     quiet: true,
     color: false,
     verbose: true,
-    chaos: false,
     hasReadLeases: true,
     hasConsole: true,
   });

@@ -3,7 +3,7 @@ import type { ScrubStatus } from '../../api/index.ts';
 import { encodeCursor, inlineBlob, inlineChunkKeys } from '../../api/model/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import { invariant } from '../../base/invariant.ts';
-import { ClusterClient, isUnknownMethod, KvorumCallError } from '../../client/core/index.ts';
+import { ClusterClient, KvorumCallError } from '../../client/core/index.ts';
 import type {
   ClusterPin,
   KvorumClient,
@@ -101,10 +101,7 @@ async function readSchedules(
   notes: Notes,
 ): Promise<readonly Definition[]> {
   const { queues, reads } = database;
-  const all = await queues.schedules({ eventual: reads !== undefined }).catch((error: unknown) => {
-    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
-    throw error;
-  });
+  const all = await queues.schedules({ eventual: reads !== undefined });
   if (prefix.length > 0) {
     if (all.length > 0) notes.add(schedulesLeftOut);
     return [];
@@ -236,7 +233,7 @@ async function readSmallBlobs(database: Database, listed: readonly Entry[]): Pro
   return new Map(chosen.map((entry, at) => [entry, contents[at]]));
 }
 
-/** Returns undefined if the blob has changed, the node is older than release 0.6.0, or the get fails. */
+/** Returns undefined if the blob has changed, or the get fails. */
 async function getBlob({ kv, reads }: Database, listed: Entry): Promise<Uint8Array | undefined> {
   const keys = [listed.key, ...inlineChunkKeys(listed.key)];
   const [head, ...chunks] = (await kv.read(keys, reads).catch(() => undefined))?.entries ?? [];

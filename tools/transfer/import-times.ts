@@ -53,7 +53,7 @@ async function read({ kv }: Database): Promise<readonly ImportTime[]> {
   return record.length === 0 ? [] : parse(Buffer.from(record).toString());
 }
 
-/** An older cluster has no import records, and a narrow token may not use them. A verification then says what it lacks. */
+/** A narrow token may not use the import records. A verification then says what it lacks. */
 function withoutRecord(error: unknown): readonly never[] {
   if (error instanceof KvorumCallError) return [];
   throw error;

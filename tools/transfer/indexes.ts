@@ -13,7 +13,7 @@ export async function listIndexes(
   kv: Pick<KvorumClient, 'call'>,
   eventual = false,
 ): Promise<readonly IndexInfo[]> {
-  return await new IndexCalls(kv).listIfSupported({ eventual });
+  return await new IndexCalls(kv).list({ eventual });
 }
 
 export function isAtOrUnder(prefix: Uint8Array, key: Uint8Array): boolean {

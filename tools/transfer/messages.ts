@@ -28,8 +28,6 @@ export type MessagePage = { readonly messages: readonly Message[]; readonly read
 type Peeked = MessagePage & {
   /** The page may be from a later state than the one before. */
   readonly isLater: boolean;
-  /** False for a node before release 0.6.0. */
-  readonly hasView: boolean;
 };
 
 export async function* readMessages(
@@ -50,7 +48,7 @@ export async function* readMessages(
     if (stats.some((queue) => queue.messages > 0)) notes.add(messagesLeftOut);
     return;
   }
-  // The statistics do not count the messages that release 0.1.0 stored.
+  // The default queue may have stored messages that the statistics do not count.
   const heldCounts = new Map([['', 0], ...stats.map(({ topic, held }) => [topic, held] as const)]);
   for (const [topic, held] of heldCounts)
     yield* held > 0 ? readOneState(database, topic, notes) : peek(database, topic);
@@ -69,8 +67,8 @@ async function* readOneState(
   const spool = new Spool<Message>('the ordered messages', earlyMessageBytesMax);
   let isLost = false;
   try {
-    for await (const { messages, readBytes, isLater, hasView } of peek(database, topic)) {
-      isLost = isLater && hasView && attempt < attemptsMax;
+    for await (const { messages, readBytes, isLater } of peek(database, topic)) {
+      isLost = isLater && attempt < attemptsMax;
       if (isLost) break;
       if (isLater) notes.add(releasedLeftOut);
       await spool.add(messages);
@@ -91,8 +89,7 @@ async function* peek(
   let view = '';
   for (let after: Uint8Array | undefined; ;) {
     const page = await kv.call(queueMethods.Peek, { after, view, ...fixed });
-    const hasView = page.view !== '';
-    const isLater = after !== undefined && !(hasView && view === page.view);
+    const isLater = after !== undefined && (view === '' || view !== page.view);
     const kept = page.messages.filter(({ isHeldBack }) => !onHeldBack || isHeldBack !== true);
     if (kept.length < page.messages.length) onHeldBack?.();
     const messages = kept.map(({ payload, dueMs, retries, orderingKey }): Message => ({
@@ -107,7 +104,7 @@ async function* peek(
     const readBytes = messages
       .flatMap(({ payload, keysIfUndelivered }) => [payload, ...keysIfUndelivered])
       .reduce((sum, { length }) => sum + length + messageOverheadBytes, 0);
-    yield { messages, readBytes, isLater, hasView };
+    yield { messages, readBytes, isLater };
     [after, view] = [page.messages.at(-1)?.delivery, page.view];
     if (!page.more || after === undefined) return;
   }

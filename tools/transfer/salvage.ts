@@ -83,14 +83,13 @@ async function* readPastDamage(database: Database, prefix: Uint8Array, notes: No
 }
 
 /** Names the losses of the database `only`, or of all databases. */
-function noteLosses(
+export function noteLosses(
   { lostKeys, losses }: Pick<ScrubStatus, 'lostKeys' | 'losses'>,
   only: string | undefined,
   notes: Notes,
 ): void {
   if (losses === undefined) {
-    for (const key of lostKeys) noteLoss(asBuffer(key), notes);
-    if (lostKeys.length > 0) notes.add("the node's log names every damaged record that it has met");
+    if (lostKeys.length > 0) notes.add("records are lost to damage; the node's log names them");
     return;
   }
   for (const note of losses.notes) notes.add(`lost to damage: ${note}`);
@@ -130,14 +129,4 @@ function* describeRanges(ranges: readonly (readonly string[])[], slot: number): 
 function describeBounds({ first, last }: Bounds): string {
   const from = first === undefined ? 'the first key' : describe({ key: first });
   return `from ${from} to ${last === undefined ? 'the last key' : describe({ key: last })}`;
-}
-
-/** Names a damaged record of a node that reports no names of databases, as releases up to 0.4.0 do. */
-export function noteLoss(key: Buffer, notes: Pick<Notes, 'add'>): void {
-  const kind = kindOf(key.toString('latin1'));
-  if (kind?.export !== 'note' || key.length < kind.prefix.length + slotBytes) return;
-  const slot = key.readUInt32BE(kind.prefix.length);
-  const where = slot === 0 ? '' : ` in database slot ${slot}`;
-  for (const what of describeRanges([[key.toString('latin1'), key.toString('latin1')]], slot))
-    notes.add(`lost to damage${where}: ${what}`);
 }

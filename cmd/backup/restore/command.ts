@@ -46,7 +46,7 @@ export function restoreCommand(run: RunBackup): Command {
     .addOption(identityOption())
     .option(
       '--force',
-      "load a database outside its region, or another cluster's before cluster version 3; with --data, restore without the key of later revocations",
+      'load a database outside its region; with --data, restore without the key of later revocations',
     )
     .option('--skip-space-check', 'load a database that seems too large, but compresses well')
     .option('--fresh', 'begin anew, although an interrupted restore could continue')

@@ -6,7 +6,6 @@ import { ignoreFailure } from '../../../base/errors.ts';
 import { longCountOf } from '../../../base/format.ts';
 import {
   canContinue,
-  chooseQuota,
   chooseSource,
   findDatabase,
   hasLimit,
@@ -83,7 +82,7 @@ export async function intoDatabase(
     served && isDryRun
       ? await previewKept(context, served.name, await definitionsOf(built, database, withQueues))
       : {};
-  const quota = await findQuota(context, machine.usage.quotaOf(database), served, plan);
+  const quota = await findQuota(context, machine.usage.quotaOf(database), served);
   const keepsOld =
     replaces !== undefined && (!plan.isLost || (await mayNeedOld(context, replaces, plan)));
   const overdue = await countOverdue(machine, context.clock.wall(), database);
@@ -92,8 +91,8 @@ export async function intoDatabase(
     ? { id: '', name, entries: undefined }
     : await load(context, { ...source, bytes }, job, plan);
   if (!isDryRun) {
-    if (replaces === undefined) await moveCopy(copy, plan, plan.group, context);
-    else definitions = await replaceWith(copy, { ...replaces, keptId }, plan, context);
+    if (replaces !== undefined)
+      definitions = await replaceWith(copy, { ...replaces, keptId }, plan, context);
     if (quota !== undefined) await setQuota(context, replaces ?? copy, quota);
     if (replaces !== undefined && !keepsOld)
       await dropIfEmpty(context, keptId).catch(ignoreFailure);
@@ -187,7 +186,7 @@ async function load(
   job: Job,
   plan: LoadPlan,
 ): Promise<Copy & { readonly entries: number }> {
-  const { isDirect, group, region } = plan;
+  const { group, region } = plan;
   const { name, journal } = job;
   const stored = journal?.content.load;
   const continues =
@@ -208,7 +207,7 @@ async function load(
   };
   try {
     const entries = await loadDatabase({ ...source, floor: own.floor }, own, {
-      client: isDirect && (group !== 'g1' || region !== '') ? placed : catalog,
+      client: group !== 'g1' || region !== '' ? placed : catalog,
       clock,
       signal,
       onSent: (bytes, wasSentBefore) => {
@@ -236,23 +235,21 @@ async function load(
   }
 }
 
-/** Returns the quota to set. */
+/** Returns the quota to set. A database that is replaced while it is served keeps a quota of its own, like its tokens. */
 async function findQuota(
   { client, io }: BackupContext,
   saved: Quota,
   served: Replaced | undefined,
-  plan: LoadPlan,
 ): Promise<Quota | undefined> {
   if (!hasLimit(saved)) return undefined;
-  const databases =
-    served && (await client.catalog.databasesFrom(served.name, { withUsage: true }));
-  const present = served && { quota: databases?.find(({ id }) => id === served.id)?.quota };
-  const choice = chooseQuota(saved, present, plan);
-  if (choice === 'unsupported')
-    io.writeError(
-      `warning: the cluster reports no quotas, so this quota is not restored: ${JSON.stringify(saved)}\n`,
-    );
-  return choice === 'set' ? saved : undefined;
+  if (served === undefined) return saved;
+  const databases = await client.catalog.databasesFrom(served.name, { withUsage: true });
+  const present = databases.find(({ id }) => id === served.id)?.quota;
+  if (present !== undefined) return hasLimit(present) ? undefined : saved;
+  io.writeError(
+    `warning: the group of ${served.name} reports no quota, so this quota is not restored: ${JSON.stringify(saved)}\n`,
+  );
+  return undefined;
 }
 
 async function setQuota(

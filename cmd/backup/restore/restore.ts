@@ -5,7 +5,6 @@ import {
   type Repository,
 } from '../../../storage/backup/index.ts';
 import {
-  hasOffsets,
   type AccessReport,
   type Goal,
   type RestoredState,
@@ -80,7 +79,6 @@ export async function restore(
   const target = await findTarget(context, raw);
   const force = raw.force === true;
   const status = 'name' in target ? await findStatus(context) : undefined;
-  const into = force || hasOffsets(status) ? undefined : status;
   const one = 'name' in target ? target : undefined;
   const database = one && (one.source ?? defaultDatabaseName);
   const isGone = one !== undefined && (await checkTarget(context, one, database ?? ''));
@@ -101,7 +99,6 @@ export async function restore(
     group: raw.group,
     history: raw.history,
     database,
-    into,
   });
   const reading = {
     store,

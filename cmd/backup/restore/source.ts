@@ -1,6 +1,5 @@
 /** Finds the archives for a restore, or explains what can be restored instead. */
 import { formatTime } from '../../../base/format.ts';
-import type { NodeStatus } from '../../../api/index.ts';
 import { BackupError, findHistories, latestTimeOf } from '../../../storage/backup/index.ts';
 import type {
   Histories,
@@ -31,8 +30,6 @@ export type Choice = {
   readonly history?: string | undefined;
   /** Backups of only this database may be used too. */
   readonly database: string | undefined;
-  /** The running cluster, if its versionstamps must follow those of the backup. */
-  readonly into?: Pick<NodeStatus, 'clusterId' | 'commitIndex'> | undefined;
 };
 
 export type FoundSource = RestoreSource & {
@@ -42,12 +39,6 @@ export type FoundSource = RestoreSource & {
   /** Returns a way to the same point without the archive being read, which has this damage. Throws if there is none. */
   readonly fallBack?: (damage: BackupError) => FoundSource;
 };
-
-/**
- * The log entries by which a cluster must be ahead of another's backup, since that one may have gone on. A cluster that
- * is restored or recovered from another begins at least twice as far ahead (node/seed.ts).
- */
-const leadEntriesMin = 2 ** 31;
 
 export async function findInRepository(
   repository: Repository,
@@ -116,7 +107,6 @@ function planSource(
   choice: Choice,
   options: SourceOptions,
 ): FoundSource {
-  requireLaterVersionstamps(objects, choice);
   const { plan, intervals } = planGoal(objects, choice.goal, choice.database);
   if (plan !== undefined) {
     if (choice.goal.kind === 'end') requireEnd(plan, objects, choice);
@@ -170,21 +160,6 @@ function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
   return (segments.at(-1) ?? full).last;
 }
 
-/** Before cluster version 3, versionstamps are log indexes, so a cluster cannot skip those that another has given out. */
-function requireLaterVersionstamps(objects: readonly RepositoryObject[], { into }: Choice): void {
-  if (into === undefined) return;
-  const ahead = objects.find(
-    ({ clusterId, last }) =>
-      clusterId !== into.clusterId && into.commitIndex < last.index + leadEntriesMin,
-  );
-  if (ahead === undefined) return;
-  throw new UsageError(
-    `the backup is of another cluster (${ahead.clusterId}). In this one its versionstamps could go backwards, ` +
-      'and a check with an old one could pass wrongly. Restore it into a new cluster with --data; or pass ' +
-      '--force, if no program keeps versionstamps of that cluster or relies on their order in keys',
-  );
-}
-
 /** Throws if the repository has later commits that cannot be reached, so that an older state never passes for the newest. */
 function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[], choice: Choice): void {
   const last = endOf(plan);
@@ -215,7 +190,6 @@ export async function openOne(
       choice,
       options,
     );
-    requireLaterVersionstamps(objects, choice);
     const { goal } = choice;
     const isItsStamp = goal.kind === 'versionstamp' && goal.index === stamp;
     const { plan, intervals } = planGoal(

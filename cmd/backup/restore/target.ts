@@ -1,7 +1,5 @@
 /** Where a restore puts its result. Everything here fails before the backup is read. */
 import { resolve } from 'node:path';
-import { featureVersions } from '../../../api/model/index.ts';
-import { UpgradeRequiredError } from '../../../api/index.ts';
 import { requireEmptyDirectory } from '../../../node/index.ts';
 import { NodeDisk } from '../../../storage/index.ts';
 import { valueOf } from '../../input/parsed.ts';
@@ -13,7 +11,6 @@ import {
   requireFreeName,
 } from '../../common/database-names.ts';
 import { UsageError } from '../../common/errors.ts';
-import { findStatus } from '../../common/find-status.ts';
 import { parseDatabase } from '../../common/global-options.ts';
 import { parseGroup } from '../../group/group-option.ts';
 import type { BackupContext } from '../context.ts';
@@ -101,12 +98,6 @@ async function planReplacement(
   }
   const { id } = requireDatabase(databases, name);
   const keptName = chooseKeptName(databases, name, keepAs);
-  await requireVersion(context, featureVersions.replaceDatabase);
   const copy = findFreeName([...databases, { name: keptName }], name, 'restored');
   return { name: copy, replaces: { name, id, keptName } };
-}
-
-async function requireVersion(context: BackupContext, needed: number): Promise<void> {
-  const { clusterVersion = 1 } = await findStatus(context);
-  if (clusterVersion < needed) throw new UpgradeRequiredError(needed, clusterVersion);
 }

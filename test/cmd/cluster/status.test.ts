@@ -31,9 +31,9 @@ test('status prints a summary line and one row per member', async () => {
   expect(io.stdout).toBe(
     'cluster 49ff5765…  healthy   term 3  leader n1   commit 100   tolerates 1 failure\n' +
       'NODE  ROLE      STATE  LAG  FSYNC p99  DISK     VERSION  GRPC\n' +
-      'n1    leader    ok     –    2.9 ms     4.0 MiB  0.1.0    n1:4513\n' +
-      'n2    follower  ok     7    2.9 ms     512 B    0.1.0    n2:4513\n' +
-      'n3    follower  ok     0    2.9 ms     4.0 MiB  0.1.0    n3:4513\n',
+      'n1    leader    ok     –    2.9 ms     4.0 MiB  0.7.0    n1:4513\n' +
+      'n2    follower  ok     7    2.9 ms     512 B    0.7.0    n2:4513\n' +
+      'n3    follower  ok     0    2.9 ms     4.0 MiB  0.7.0    n3:4513\n',
   );
 });
 

@@ -61,9 +61,7 @@ test('a placement is in effect when the leader and the leases are where it says'
 });
 
 test('the placement is retried until the new cluster accepts it', async () => {
-  const set = vi
-    .fn<AdminClient['setPlacement']>()
-    .mockRejectedValueOnce(errorOf('UPGRADE_REQUIRED'));
+  const set = vi.fn<AdminClient['setPlacement']>().mockRejectedValueOnce(errorOf('NO_LEADER'));
   expect(await settle(set)).toBeUndefined();
   expect(set).toHaveBeenCalledTimes(2);
 });
@@ -72,8 +70,8 @@ test('a lasting error is returned in the end, and a refused token at once', asyn
   const set = vi.fn<AdminClient['setPlacement']>().mockRejectedValue(errorOf('PERMISSION_DENIED'));
   expect(await settle(set)).toMatchObject({ code: 'PERMISSION_DENIED' });
   expect(set).toHaveBeenCalledTimes(1);
-  set.mockRejectedValue(errorOf('UPGRADE_REQUIRED'));
-  expect(await settle(set)).toMatchObject({ code: 'UPGRADE_REQUIRED' });
+  set.mockRejectedValue(errorOf('NO_LEADER'));
+  expect(await settle(set)).toMatchObject({ code: 'NO_LEADER' });
 });
 
 test("the first screen shows each region's nodes, leases and endpoints, and the distances", async () => {

@@ -101,7 +101,6 @@ class Run {
       quiet: false,
       color: false,
       verbose: false,
-      chaos: false,
       hasReadLeases: true,
     };
     const tokens = { token: undefined, callerToken: undefined };
@@ -204,26 +203,23 @@ test('a key starts and stops a load, whose statistics name the last fault', asyn
   expect(run.loadClient.entries.size).toBe(0);
 });
 
-test.each([false, true])(
-  'a key partitions the leader and another heals it (--chaos: %s)',
-  async (chaos) => {
-    const run = terminal();
-    const code = run.start({ chaos });
-    await run.sees('[c]ut leader off');
-    run.press('c');
-    await run.sees('cut n1, the leader, off from the other nodes; the others elect a new one');
-    run.press('s');
-    await run.sees('n1 is cut off');
-    run.press('k');
-    await run.sees('killed n1, the leader; the others elect a new one');
-    run.press('h');
-    await run.sees('healed n1\n');
-    const routed = run.spawner.get('n2').messages.map((routes) => Object.keys(routes));
-    expect(routed).toEqual([[String(Number(basePort) + 2)], []]);
-    run.press('q');
-    expect(await code).toBe(exitCodes.done);
-  },
-);
+test('a key partitions the leader and another heals it', async () => {
+  const run = terminal();
+  const code = run.start();
+  await run.sees('[c]ut leader off');
+  run.press('c');
+  await run.sees('cut n1, the leader, off from the other nodes; the others elect a new one');
+  run.press('s');
+  await run.sees('n1 is cut off');
+  run.press('k');
+  await run.sees('killed n1, the leader; the others elect a new one');
+  run.press('h');
+  await run.sees('healed n1\n');
+  const routed = run.spawner.get('n2').messages.map((routes) => Object.keys(routes));
+  expect(routed).toEqual([[String(Number(basePort) + 2)], []]);
+  run.press('q');
+  expect(await code).toBe(exitCodes.done);
+});
 
 test('with regions, up sets the placement, and digits cut a region off and reconnect it', async () => {
   const run = terminal();
@@ -377,7 +373,6 @@ test.each([
   [{ hasReadLeases: false }, '--no-read-leases: only a cluster with --regions has read leases'],
   [{ regions: 'us,eu,asia', nodes: '2' }, '--nodes: 3 regions need at least 3 nodes'],
   [{ directory: '' }, '--dir: must not be empty'],
-  [{ nodes: '1', chaos: true }, '--chaos: a cluster of one node has no links'],
 ])('%j is refused before anything is started', async (options, problem) => {
   const run = new Run();
   await expect(run.start(options)).rejects.toThrow(problem);

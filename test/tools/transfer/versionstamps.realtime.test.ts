@@ -9,15 +9,15 @@ import {
 } from '../../../api/model/index.ts';
 import { SystemClock, SystemRandom } from '../../../base/system.ts';
 import { Channel, KvorumClient, QueueCalls } from '../../../client/core/index.ts';
-import { openEmbeddedNode, openMemoryNode } from '../../../node/index.ts';
+import { openMemoryNode } from '../../../node/index.ts';
 import {
   encodeItems,
   importItems,
   openStream,
   readDatabase,
 } from '../../../tools/transfer/index.ts';
+import { SourceStamps } from '../../../tools/transfer/import/source-stamps.ts';
 import type { Entry } from '../../../tools/transfer/item.ts';
-import { temporaryDirectory } from '../../storage/backup/samples.ts';
 import { bytesValue, setOf } from '../../support/storage/kv-fixture.ts';
 import { collect } from './fixtures.ts';
 
@@ -39,11 +39,8 @@ function entryOf(part: KeyPart, stamp?: string): Entry {
   };
 }
 
-async function start(keepsVersion = false) {
-  const deps = { clock, random: new SystemRandom(), keepsVersion };
-  const node = await (keepsVersion
-    ? openEmbeddedNode(temporaryDirectory(), deps)
-    : openMemoryNode(deps));
+async function start() {
+  const node = await openMemoryNode({ clock, random: new SystemRandom() });
   const dial = async () => await Promise.resolve(node.connect());
   const openChannel = (endpoint: string) => new Channel(endpoint, {}, { clock, dial });
   const kv = new KvorumClient({ endpoints: ['memory'], timeoutMs: 30_000 }, { clock, openChannel });
@@ -96,24 +93,23 @@ test.each([hosted, stampOf(2 ** 53 - 2), 'f'.repeat(20)])(
   },
 );
 
-test('a resumed import passes the entries that an older release has written', async () => {
-  const { kv, load, report } = await start();
-  const atomic = kv.atomic.bind(kv);
-  const older = vi
-    .spyOn(kv, 'atomic')
-    .mockImplementation(({ checks, mutations }) => atomic({ checks, mutations }));
+test('a resumed import passes the entries that were written without a jump', async () => {
+  const { load, report } = await start();
+  const withoutJump = vi.spyOn(SourceStamps.prototype, 'pass').mockResolvedValue();
   report.mockRejectedValueOnce(new Error('killed'));
   await expect(load([entryOf(1, high)])).rejects.toThrow('killed');
-  older.mockRestore();
+  withoutJump.mockRestore();
   expect((await load([entryOf(1, high)])) > high).toBe(true);
 });
 
-test('before cluster version 5, only a key that could be overwritten is refused', async () => {
-  const { database, load, notes } = await start(true);
-  await expect(load([entryOf(stampOf(200))])).rejects.toMatchObject({ code: 'ENTRY_REFUSED' });
-  await load([entryOf(1, stampOf(200)), entryOf(hosted)]);
-  expect([...notes].join()).toContain('before cluster version 5');
-  expect(await collect(readDatabase(database, prefix, notes))).toHaveLength(2);
+test('nothing is imported into a cluster that ignores the jump', async () => {
+  const { kv, database, load, notes } = await start();
+  const atomic = kv.atomic.bind(kv);
+  vi.spyOn(kv, 'atomic').mockImplementation(({ checks, mutations }) =>
+    atomic({ checks, mutations }),
+  );
+  await expect(load([entryOf(1, high)])).rejects.toThrow('upgrade the cluster');
+  expect(await collect(readDatabase(database, prefix, notes))).toEqual([]);
 });
 
 test.each([

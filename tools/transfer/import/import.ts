@@ -65,7 +65,7 @@ class Import {
   readonly #options: ImportOptions;
   readonly #marker: Marker<ImportProgress>;
   readonly #keys: StampedKeys;
-  readonly #stamps: SourceStamps;
+  readonly #stamps = new SourceStamps();
   readonly #definitions: SourceDefinitions;
   readonly #known: KnownMessages;
   readonly #oldMarkers: OldMarkers;
@@ -81,7 +81,6 @@ class Import {
     this.#source = source;
     this.#database = database;
     this.#options = options;
-    this.#stamps = new SourceStamps(options.notes);
     this.#keys = new StampedKeys(options);
     this.#definitions = new SourceDefinitions(database, options);
     this.#known = new KnownMessages(database);
@@ -110,7 +109,7 @@ class Import {
       for (const steps of isDryRun ? [] : (this.#unique?.commits({ all: false }) ?? []))
         await this.#exchangeValues(steps);
       if (!isDryRun) await this.#pass(from, { isWritten: true });
-      // An older release may have written all entries before it was stopped.
+      // A stored marker may be from a run that wrote all entries without a jump.
       if (!isDryRun && marker.exists) await this.#stamps.pass(marker);
       const onWrite = (): void => onProgress('importing', this.#progress);
       await this.#definitions.create({ isDryRun, onWrite });

@@ -2,14 +2,9 @@
  * Takes the target's versionstamps above those of an import's source (N-10). Otherwise a key from `commitVersionstamp()`
  * could overwrite an imported key, and a check with a versionstamp of the source could pass.
  */
-import {
-  featureVersions,
-  importedIndexMax,
-  logIndexOfVersionstamp,
-} from '../../../api/model/index.ts';
-import { KvorumCallError } from '../../../client/core/index.ts';
+import { importedIndexMax, logIndexOfVersionstamp } from '../../../api/model/index.ts';
 import { TransferError } from '../errors.ts';
-import { asBuffer, describe, type Entry, type Notes, type Pages } from '../item.ts';
+import { asBuffer, type Entry, type Pages } from '../item.ts';
 import type { Marker } from './marker.ts';
 
 const digits = 20;
@@ -19,18 +14,9 @@ const digits = 20;
  */
 const inKey = /(?<![\da-f])0[01][\da-f]{14}0000(?![\da-f])/g;
 
-const needsVersion = `before cluster version ${featureVersions.versionstampJumps}, versionstamps cannot jump above the source's`;
-
 export class SourceStamps {
-  readonly #notes: Notes | undefined;
   #highest = 0;
-  /** The highest key that a commit of the target could write again. */
-  #appended: { readonly index: number; readonly entry: Entry } | undefined;
-  #jumps: 'notYet' | 'done' | 'unsupported' = 'notYet';
-
-  constructor(notes: Notes | undefined) {
-    this.#notes = notes;
-  }
+  #hasJumped = false;
 
   /** Sees every entry before it is written, and also those that an earlier run has written. */
   async *watch(pages: Pages): Pages {
@@ -40,43 +26,29 @@ export class SourceStamps {
     }
   }
 
-  /** Creates the marker, and takes the target above all that was seen. Rejects with `TransferError` if a key is at risk. */
+  /** Creates the marker, and takes the target above all that was seen. */
   async pass<Stored extends { readonly units: number }>(marker: Marker<Stored>): Promise<void> {
     // The source is read on while this waits.
-    const [importedIndex, appended] = [this.#highest, this.#appended];
-    if (this.#jumps === 'notYet' || (this.#jumps === 'done' && marker.index <= importedIndex)) {
-      try {
-        if (marker.exists)
-          await marker.commit({ checks: [], mutations: [], importedIndex }, marker.progress);
-        else await marker.claim({ importedIndex });
-      } catch (error) {
-        if (!(error instanceof KvorumCallError) || error.code !== 'UPGRADE_REQUIRED') throw error;
-        if (!marker.exists) await marker.claim();
-      }
-      this.#jumps = marker.index > importedIndex ? 'done' : 'unsupported';
-    }
-    if (appended !== undefined && marker.index < appended.index) {
-      throw new TransferError(
-        'ENTRY_REFUSED',
-        `${describe(appended.entry)} ends in a versionstamp that the database has yet to give out, so commitVersionstamp() could overwrite it: ${needsVersion}. Finish the upgrade, and import again`,
-      );
-    }
+    const importedIndex = this.#highest;
+    if (this.#hasJumped && marker.index > importedIndex) return;
+    if (marker.exists)
+      await marker.commit({ checks: [], mutations: [], importedIndex }, marker.progress);
+    else await marker.claim({ importedIndex });
+    // A node ignores a field that the node does not know.
     if (marker.index < importedIndex)
-      this.#notes?.add(`${needsVersion}, so discard those that your program has kept`);
+      throw new TransferError(
+        'INVALID_TARGET',
+        "the cluster has not raised its versionstamps above the source's",
+        'upgrade the cluster, and import again',
+      );
+    this.#hasJumped = true;
   }
 
-  #add(entry: Entry): void {
-    const { key, versionstamp } = entry;
+  #add({ key, versionstamp }: Entry): void {
     if (versionstamp?.length === digits / 2) this.#raise(logIndexOfVersionstamp(versionstamp));
     if (key.length < digits) return;
-    const text = asBuffer(key).toString('latin1');
-    for (const found of text.match(inKey) ?? []) {
-      const index = Number.parseInt(found.slice(0, 16), 16);
-      this.#raise(index);
-      if (!text.endsWith(`\x02${found}\0`)) continue;
-      if (index <= importedIndexMax && index > (this.#appended?.index ?? 0))
-        this.#appended = { index, entry };
-    }
+    for (const found of asBuffer(key).toString('latin1').match(inKey) ?? [])
+      this.#raise(Number.parseInt(found.slice(0, 16), 16));
   }
 
   #raise(index = Infinity): void {

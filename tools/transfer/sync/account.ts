@@ -67,11 +67,6 @@ export async function writeAccount(
   await Promise.all(parts.map(async (part) => await kv.call(kvMethods.SetImportRecord, part)));
 }
 
-/** Changes nothing, and rejects if the cluster has no import records. */
-export async function requireRecords(kv: Database['kv'], id: string): Promise<void> {
-  await kv.call(kvMethods.SetImportRecord, { id: idOf(id, recordsMax), record: new Uint8Array() });
-}
-
 function idOf(id: string, number: number): string {
   return number === 0 ? id : `${id}.${number}`;
 }

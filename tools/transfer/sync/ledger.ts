@@ -21,7 +21,7 @@ import { TransferError } from '../errors.ts';
 import { Marker } from '../import/marker.ts';
 import type { SourceStamps } from '../import/source-stamps.ts';
 import type { Entry } from '../item.ts';
-import { readAccount, requireRecords, writeAccount, type Account } from './account.ts';
+import { readAccount, writeAccount, type Account } from './account.ts';
 import { Counter, emptyTally, mayHaveExpired, type Tally } from './tally.ts';
 
 const heartbeatMs = 2000;
@@ -100,7 +100,6 @@ export class SyncLedger {
     onWait?: (() => void) | undefined;
   }): Promise<void> {
     const marker = this.#marker;
-    if (writes) await requireRecords(this.#kv, marker.id);
     await marker.load();
     if (marker.progress.holder !== undefined) {
       onWait?.();

@@ -109,8 +109,8 @@ class Pass {
 
   async #copy(definitions: SourceDefinitions): Promise<void> {
     const [source, database, ledger] = [this.#source, this.#database, this.#ledger];
-    const { prefix, mode, expiries, notes, onWrite } = this.#options;
-    const stamps = new SourceStamps(notes);
+    const { prefix, mode, expiries, onWrite } = this.#options;
+    const stamps = new SourceStamps();
     const digest = prefix.length === 0 ? await this.#loadMessages() : undefined;
     const surveyed = await this.#survey((index) => index <= (ledger.account?.index ?? 0));
     ledger.begin(await this.#admit(surveyed, digest));

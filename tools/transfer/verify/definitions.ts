@@ -1,6 +1,6 @@
 /** Compares the indexes and schedules. */
 import { encodeKey, isSameIndex } from '../../../api/model/index.ts';
-import { isUnknownMethod, type IndexInfo } from '../../../client/core/index.ts';
+import type { IndexInfo } from '../../../client/core/index.ts';
 import type { Database } from '../database.ts';
 import { definitionToJson, toIndexDefinition, toScheduleDefinition } from '../definitions.ts';
 import { invalidSource } from '../errors.ts';
@@ -78,7 +78,9 @@ export class Definitions {
       ...indexes
         .filter(({ state }) => state === 'ready' || state === 'building')
         .map(toIndexDefinition),
-      ...(this.#prefix.length === 0 ? await readSchedules(this.#database) : []),
+      ...(this.#prefix.length === 0 ? await this.#database.queues.schedules() : []).map(
+        toScheduleDefinition,
+      ),
     ];
     const held = new Map(all.map((definition) => [labelOf(definition), definition]));
     for (const [label, wanted] of this.#wanted) {
@@ -100,14 +102,6 @@ export class Definitions {
 
 function isBuilding(index: IndexInfo, name: string): boolean {
   return index.name === name && index.state === 'building';
-}
-
-async function readSchedules({ queues }: Database): Promise<readonly Definition[]> {
-  const schedules = await queues.schedules().catch((error: unknown) => {
-    if (error instanceof Error && isUnknownMethod(error.cause)) return [];
-    throw error;
-  });
-  return schedules.map(toScheduleDefinition);
 }
 
 function isSame(one: Definition, other: Definition): boolean {

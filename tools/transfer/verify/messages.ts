@@ -67,7 +67,7 @@ export class Messages {
     const deadLetters = stats.reduce((sum, queue) => sum + queue.deadLetters, 0);
     if (deadLetters > 0) findings.notCompared.add(`the database's dead letters: ${deadLetters}`);
     let hasTicks = false;
-    // The statistics do not count the messages that release 0.1.0 stored.
+    // The default queue may have stored messages that the statistics do not count.
     for (const topic of new Set(['', ...stats.map((queue) => queue.topic)])) {
       for await (const page of queues.pages(topic)) {
         for (const { payload, orderingKey, dueMs, retries, tickMs } of page) {

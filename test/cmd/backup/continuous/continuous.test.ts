@@ -277,7 +277,7 @@ test.each([
   expect(client.continuousBackup.start.mock.calls).toEqual([[{ ...setting, ...change }]]);
 });
 
-test('start asks for the keys if a node of 0.2.0 does not report them', async () => {
+test('start asks for the keys if the status of an encrypted backup lacks them', async () => {
   const client = cluster();
   client.statuses.set(addressOf('n1'), { ...sampleLeader(), backup });
   const { code, stderr } = await run('backup start s3://b/p', client);

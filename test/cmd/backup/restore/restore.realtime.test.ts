@@ -90,25 +90,6 @@ test('a damaged archive that is named itself is refused', async () => {
   expect((await restore(newest, '--data', target)).code).toBe(9);
 });
 
-test.each([
-  ['behind it', 3, 2],
-  ['just ahead of it', 100, 2],
-  ['restored from it', 2 + 2 ** 32, 0],
-])("--as of another cluster's backup, in a cluster of version 2 %s", async (_, index, code) => {
-  const [full = ''] = await store([4], [[5, 6]]);
-  client.statuses.set(
-    addressOf('n2'),
-    sampleStatus('n2', { commitIndex: asLogIndex(index), clusterVersion: 2 }),
-  );
-  const load = vi.spyOn(client, 'loadDatabase');
-  for (const source of [repository, full]) {
-    const result = await restore(source, '--as', 'copy');
-    expect([result.code, result.error.includes('another cluster')]).toEqual([code, code !== 0]);
-  }
-  expect(load.mock.calls.length > 0).toBe(code === 0);
-  expect((await restore(repository, '--as', 'copy', '--force')).code).toBe(0);
-});
-
 test.each(['--no-queues'])('%s is refused with --data', async (flag) => {
   expect((await restore(repository, '--data', target, flag)).error).toContain(`${flag} needs --as`);
 });
@@ -136,15 +117,12 @@ test.each([
   [['--replace', 'default', '--keep-as', 'default'], 'already exists'],
   [['--replace', 'default', '--as', 'copy'], 'choose one of'],
   [['--as', 'copy', '--keep-as', 'old'], 'needs --replace'],
-  [['--replace', 'default'], 'version 3'],
 ])('%j is refused before the backup is read', async (args, text) => {
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 2 }));
   expect((await restore(repository, ...args)).error).toContain(text);
 });
 
 test('--replace says how to finish if only its last step fails', async () => {
   await store([4], []);
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
   vi.spyOn(client, 'replaceDatabase').mockRejectedValue(new Error('no leader'));
   expect((await restore(repository, '--replace', 'default', '--dry-run')).code).toBe(0);
   expect((await restore(repository, '--replace', 'default')).error).toContain(
@@ -154,7 +132,6 @@ test('--replace says how to finish if only its last step fails', async () => {
 
 test('a dry run of a replacement names the definitions that it would keep', async () => {
   await store([4], []);
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
   client.databaseList = ['default', 'copy'].map((name) => ({ name, id: name, createdMs: 0 }));
   const index = { name: 'by_age', prefix: [2], fields: ['age'], unique: false, state: 'ready' };
   const schedules = [{ name: 'billing', cron: '@monthly', payload: [] }];
@@ -219,10 +196,7 @@ test.each([
   async (index, hasFloor) => {
     await store([4], []);
     const commitIndex = asLogIndex(index);
-    client.statuses.set(
-      addressOf('n2'),
-      sampleStatus('n2', { clusterId, clusterVersion: 3, commitIndex }),
-    );
+    client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, commitIndex }));
     const load = vi.spyOn(client, 'loadDatabase');
     await restore(repository, '--as', 'copy');
     expect(serialize(load.mock.calls.map((call) => call.at(0))).includes(String(4 + 2 ** 32))).toBe(
@@ -263,7 +237,6 @@ async function storeDropped(fulls: number[], segments: number[][]) {
   ]);
   for (const [name, bytes] of objects)
     await new DirectoryStore(repository).put(name, streamOf(bytes));
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 3 }));
 }
 
 test.each([
@@ -294,15 +267,6 @@ test('a database that was created again empty does not pass for the dropped one'
   expect([code, error]).toEqual([2, containing('before, pass --at 1970-01-01T00:00:01.009Z')]);
 });
 
-test('the dry run checks the space of an older node', async () => {
-  await store([4], []);
-  const diskRoom = { freeBytes: 4, isLow: false };
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, diskRoom }));
-  const args = [repository, '--as', 'copy', '--dry-run'];
-  expect((await restore(...args)).error).toContain('short of disk space');
-  expect((await restore(...args, '--skip-space-check')).code).toBe(0);
-});
-
 test('a floor passes the elections that the source can have had since its backup', async () => {
   const [monthMs, imported] = [30 * 86_400_000, 2 ** 51];
   const reading = { clockMs: Date.now() - monthMs, random: 0 };
@@ -312,7 +276,6 @@ test('a floor passes the elections that the source can have had since its backup
   ] as const;
   for (const [name, bytes] of await backUp([8], [], undefined, commands))
     await new DirectoryStore(repository).put(name, streamOf(bytes));
-  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 5 }));
   const load = vi.spyOn(client, 'loadDatabase');
   await restore(repository, '--as', 'copy');
   const floor = /\d{16}/.exec(serialize(load.mock.calls.at(1)?.at(0)).toString('latin1'));

@@ -24,7 +24,7 @@ import { decodeRecord } from '../../../../storage/kv/model/record.ts';
 import { kindOf, recordKinds } from '../../../../storage/kv/records/kinds.ts';
 import { belongsTo } from '../../../../storage/kv/catalog/owners.ts';
 import { SizeScan } from '../../../../storage/kv/usage/size-scan.ts';
-import { noteLoss } from '../../../../tools/transfer/salvage.ts';
+import { noteLosses } from '../../../../tools/transfer/salvage.ts';
 import { DrivenMachine, term } from '../../../support/storage/driven-machine.ts';
 import {
   change,
@@ -304,10 +304,9 @@ async function checkExport(): Promise<void> {
   const store = await storeOf((await openGroups()).owner);
   const noted = where(store, (key) => {
     const notes = new Set<string>();
-    noteLoss(Buffer.from(key, 'latin1'), notes);
-    return [...notes].some((note) =>
-      note.startsWith(`lost to damage in database slot ${neighbour.slot}: `),
-    );
+    const losses = { notes: [], ranges: [], slots: [{ database: 'shop', slot: neighbour.slot }] };
+    noteLosses({ lostKeys: [Buffer.from(key, 'latin1')], losses }, undefined, notes);
+    return [...notes].some((note) => note.startsWith('lost to damage in database shop: '));
   });
   expect(noted).toEqual(except(store, 'b c e i j l m p s t u w'));
 }

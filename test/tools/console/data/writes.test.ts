@@ -70,18 +70,6 @@ test('a new expiry leaves the bytes of a value that cannot be read', async () =>
   expect(await store.get(['k'])).toEqual(value);
 });
 
-test('an expiry that an older node does not report is not lost', async () => {
-  const { store, edit, entry } = await open();
-  await store.set(['k'], v8(1), later);
-  const get = store.kv.get.bind(store.kv);
-  vi.spyOn(store.kv, 'get').mockImplementation(async (keys, options) => {
-    if (options?.withExpiry === true) throw callError('UPGRADE_REQUIRED');
-    return await get(keys, options);
-  });
-  expect(await entry('k')).not.toHaveProperty('expireAtMs');
-  expect(await edit({ text: '2' })).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } });
-});
-
 test.each<[Partial<SaveRequest>, RegExp]>([
   [{ text: '{\n  "a": 1,\n}' }, /^line 3, column 1: a comma before/],
   [{ text: '[{"$date": "soon"}]' }, /^line 1, column 12: .* is not a date/],
@@ -111,19 +99,6 @@ test('the rights of the token are found without a write', async () => {
   const atomic = vi.spyOn(store.kv, 'atomic');
   expect(await get('/access')).toEqual({ isReadOnly: false });
   expect(atomic).not.toHaveBeenCalled();
-});
-
-test('an older node reveals the rights by how it refuses an invalid write', async () => {
-  const full = await open();
-  vi.spyOn(full.store.kv, 'call').mockResolvedValue({});
-  const atomic = vi.spyOn(full.store.kv, 'atomic');
-  expect(await full.get('/access')).toEqual({ isReadOnly: false });
-  expect(atomic.mock.settledResults).toMatchObject([{ value: { outcome: 'not-applied' } }]);
-  const reader = await open();
-  const unimplemented = Object.assign(callError('OTHER'), { grpcCode: 12 });
-  vi.spyOn(reader.store.kv, 'call').mockRejectedValue(unimplemented);
-  vi.spyOn(reader.store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
-  expect(await reader.get('/access')).toEqual({ isReadOnly: true });
 });
 
 test.each(['inline', 'uploaded'])(

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../../base/logger.ts';
-import { parseAudit } from '../../../../base/pinned-messages.ts';
 import { auditSentence } from '../../../../tools/console/server/cluster/audit-sentence.ts';
 import { AuditLog } from '../../../../service/admin/audit-log.ts';
 import type { ActionEnd, AuditedAction } from '../../../../service/admin/audit-log.ts';
@@ -16,8 +15,6 @@ function sentenceOf(action: string, args?: AuditedAction['arguments'], end?: Act
   log.record({ action, actor: { kind: 'node' }, arguments: args }, end ?? { outcome: 'done' });
   const { message = '', audit } = events.list({ isAdmin: true })[0] ?? {};
   const sentence = audit && auditSentence(audit);
-  // An older node sends only the message.
-  expect(auditSentence(parseAudit(message))).toBe(sentence);
   return sentence ?? message;
 }
 

@@ -31,7 +31,7 @@ export type DatabaseInfo = {
   /** Absent in a cluster of one group. */
   readonly group?: string;
   readonly region?: string;
-  /** These two are absent before cluster version 3, and if its group does not respond. */
+  /** These two are absent if the database's group does not respond. */
   readonly usage?: Usage;
   readonly quota?: Quota;
   /** These two are only in a page. */

@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../../../../api/index.ts';
 import { auditSentence } from './audit-sentence.ts';
 import type { ClusterEvent, ClusterSnapshot, NodeControlState, NodeView } from './types.ts';
-import { describeElection, parseAudit } from '../../../../base/pinned-messages.ts';
+import { describeElection } from '../../../../base/pinned-messages.ts';
 
 export const eventsMax = 100;
 
@@ -32,7 +32,7 @@ export class EventLog {
       this.#ownCount += 1;
       return { ...change, id: String(this.#ownCount), atMs: after.atMs, node: null };
     });
-    // Nodes of release 0.1.0 report no elections.
+    // The nodes that know of the election may not respond.
     const isElected =
       before !== undefined && after.leader !== null && after.leader !== before.leader;
     const elected = isElected
@@ -70,8 +70,8 @@ function reportedBy({ name, details }: NodeStatus, nowMs: number): readonly Clus
   const skewMs = details.wallTimeMs - nowMs;
   const shiftMs = Math.abs(skewMs) > skewMsMax ? skewMs : 0;
   return details.events.flatMap((event): ClusterEvent | [] => {
-    const { timeMs, kind, message, actor, audit = parseAudit(message) } = event;
-    if (routine.has(audit.action)) return [];
+    const { timeMs, kind, message, actor, audit } = event;
+    if (audit !== undefined && routine.has(audit.action)) return [];
     const atMs = timeMs - shiftMs;
     if (kind === 'election') return election(message, atMs);
     return {
@@ -79,7 +79,8 @@ function reportedBy({ name, details }: NodeStatus, nowMs: number): readonly Clus
       atMs,
       level: kind === 'health' ? 'warning' : 'info',
       node: name,
-      message: actor === undefined ? message : `${auditSentence(audit) ?? message} (${actor})`,
+      message:
+        actor === undefined ? message : `${(audit && auditSentence(audit)) ?? message} (${actor})`,
     };
   });
 }

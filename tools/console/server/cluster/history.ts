@@ -37,7 +37,7 @@ export class History {
     return this.#samples.slice(last === undefined ? 0 : this.#samples.lastIndexOf(last) + 1);
   }
 
-  /** Adds a sample if one is due. Nodes that do not respond, and those of release 0.1.0, add nothing to it. */
+  /** Adds a sample if one is due. Nodes that do not respond add nothing to the sample. */
   record(
     members: readonly Pick<MemberView, 'name' | 'status'>[],
     { atMs, monotonicMs }: { readonly atMs: number; readonly monotonicMs: number },

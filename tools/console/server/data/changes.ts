@@ -1,16 +1,15 @@
 /** Tells a page when to read its folder again. */
 import { pause } from '../../../../base/clock.ts';
 import type { Clock } from '../../../../base/clock.ts';
-import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import type { ServerEvent } from '../events.ts';
+import { hasCode } from './entries.ts';
 import { append } from './keys.ts';
 
 /** The least time between two events. */
 export const changeGapMs = 500;
 /** The time between events if the node has no change log. */
 const pollMs = 2000;
-const grpcUnimplemented = 12;
 
 const changed: ServerEvent = { event: 'changed', data: null };
 
@@ -36,15 +35,10 @@ export async function* noticeChanges(
         if (kind !== 'progress') break;
       }
     } catch (error) {
-      if (!lacksChangeLog(error)) throw error;
+      if (!hasCode(error, 'CHANGES_OFF')) throw error;
       nextAt = clock.monotonic() + pollMs;
       yield changed;
     }
     await pause(clock, Math.max(0, (nextAt ?? 0) - clock.monotonic()));
   }
-}
-
-function lacksChangeLog(error: unknown): boolean {
-  if (!(error instanceof KvorumCallError)) return false;
-  return error.code === 'CHANGES_OFF' || error.grpcCode === grpcUnimplemented;
 }

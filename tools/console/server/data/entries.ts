@@ -27,30 +27,19 @@ export async function readEntries(
   kv: KvorumClient,
   keys: readonly Uint8Array[],
 ): Promise<readonly (Stored | undefined)[]> {
-  const entries = await askingExpiry(async (options) => await read(kv, keys, options));
+  const entries = await read(kv, keys);
   return entries.map((entry) => {
     const { value, versionstamp } = entry ?? {};
     return entry && value && versionstamp && { ...entry, value, versionstamp };
   });
 }
 
-/** Reads again without expiries if the node is too old to report them. */
-export async function askingExpiry<Result>(
-  attempt: (options: { readonly withExpiry: boolean }) => Promise<Result>,
-): Promise<Result> {
-  return await attempt({ withExpiry: true }).catch(async (error: unknown) => {
-    if (!hasCode(error, 'UPGRADE_REQUIRED')) throw error;
-    return await attempt({ withExpiry: false });
-  });
-}
-
 async function read(
   kv: KvorumClient,
   keys: readonly Uint8Array[],
-  options: { readonly withExpiry: boolean },
 ): Promise<readonly (ClientEntry | undefined)[]> {
   if (keys.every((key) => key.length <= keyBytesMax))
-    return await kv.get(keys, { ...options, withPrimaryKey: true });
+    return await kv.get(keys, { withExpiry: true, withPrimaryKey: true });
   // Only a list reaches a key that its versionstamp has made longer than the limit.
   const prefix = new Uint8Array();
   const list = async (key: Uint8Array): Promise<ClientEntry | undefined> => {
@@ -58,7 +47,7 @@ async function read(
       prefix,
       ...startingAt(prefix, key),
       limit: 1,
-      ...options,
+      withExpiry: true,
     })) {
       return page.entries.find((entry) => Buffer.compare(entry.key, key) === 0);
     }
@@ -116,7 +105,7 @@ export async function findBlob(kv: KvorumClient, stored: Stored): Promise<BlobHe
     await parts.next();
   } catch (error) {
     if (hasCode(error, 'NOT_A_BLOB')) return undefined;
-    if (!hasCode(error, 'UPGRADE_REQUIRED')) throw error;
+    throw error;
   } finally {
     await parts.return();
   }

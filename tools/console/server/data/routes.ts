@@ -3,7 +3,7 @@ import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
 import { checksMax } from '../../../../api/index.ts';
-import type { KvorumClient } from '../../../../client/core/index.ts';
+import { askIsReadOnly, type KvorumClient } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { streamEvents } from '../events.ts';
@@ -20,7 +20,7 @@ import { partsOf, pathOf, readKey, readPrefix } from './keys.ts';
 import { selectionRoutes } from './selection-routes.ts';
 import { transferRoutes } from './transfer-routes.ts';
 import type { Access, Databases, SaveRequest } from './types.ts';
-import { deleteEntries, deleteFolder, isReadOnly, saveEntry } from './writes.ts';
+import { deleteEntries, deleteFolder, saveEntry } from './writes.ts';
 import { pageRows, searchText } from '../paging.ts';
 
 /** The year 10000. A later time is a mistake. */
@@ -71,9 +71,8 @@ export function dataRoutes(backend: Backend): Hono {
       ),
     )
     .get('/access', async (c) => {
-      const database = backend.database(c.req.query('db'));
-      const { kv } = database;
-      const access = accesses.get(kv) ?? { isReadOnly: await isReadOnly(database) };
+      const { kv } = backend.database(c.req.query('db'));
+      const access = accesses.get(kv) ?? { isReadOnly: await askIsReadOnly(kv) };
       accesses.set(kv, access);
       return c.json(access);
     })

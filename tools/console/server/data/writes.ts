@@ -1,12 +1,11 @@
 /** Writes entries. Each write checks the versionstamp that the user saw, so repeating one is always safe. */
 import { hexOf } from '../../../../base/byte-arrays.ts';
-import { askIsReadOnly, KvorumCallError } from '../../../../client/core/index.ts';
+import { KvorumCallError } from '../../../../client/core/index.ts';
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import { encodeKey, inlineBlob, inlineChunkKeys } from '../../../../api/model/index.ts';
 import type { Expiry, KeyPart, Mutation } from '../../../../api/model/index.ts';
-import type { Database } from '../backend.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
-import { findBlob, findBlobReason, hasCode, readEntries } from './entries.ts';
+import { findBlob, findBlobReason, readEntries } from './entries.ts';
 import type { BlobHeader, Stored } from './entries.ts';
 import { append, partsOf, pathOf, readKey } from './keys.ts';
 import type { ExpiryChange, Saved, SaveRequest } from './types.ts';
@@ -84,24 +83,6 @@ async function requireNoBlobAt(kv: KvorumClient, parts: readonly KeyPart[]): Pro
   throw invalidRequest(`this would damage the blob at ${pathOf(key)}; delete that entry first`);
 }
 
-export async function isReadOnly({ kv }: Database): Promise<boolean> {
-  return (await askIsReadOnly(kv)) ?? (await refusesWrites(kv));
-}
-
-/** An older node does not report rights. But it checks them before it validates a write, and an empty key is invalid. */
-async function refusesWrites(kv: KvorumClient): Promise<boolean> {
-  try {
-    await kv.atomic({ checks: [], mutations: [{ kind: 'delete', key: new Uint8Array() }] });
-    return false;
-  } catch (error) {
-    if (hasCode(error, 'INVALID_REQUEST')) return false;
-    if (!hasCode(error, 'PERMISSION_DENIED')) throw error;
-    // Fails too if the token is not for this database.
-    await kv.get([]);
-    return true;
-  }
-}
-
 async function readCurrent(
   kv: KvorumClient,
   key: Uint8Array,
@@ -131,11 +112,8 @@ function resolveExpiry(
     throw invalidRequest('the expiry is in the past, so the entry would be deleted at once');
   }
   if ('ms' in change) return change;
-  if (change.kind === 'never' || stored === undefined) return undefined;
-  const ms = stored.expireAtMs;
-  if (ms !== undefined) return ms === null ? undefined : { kind: 'at', ms };
-  const problem = 'the node runs an older release, which does not report the expiry';
-  throw new ApiError(409, 'UPGRADE_REQUIRED', `${problem}; choose one, or finish the upgrade`);
+  const ms = change.kind === 'never' ? undefined : stored?.expireAtMs;
+  return typeof ms === 'number' ? { kind: 'at', ms } : undefined;
 }
 
 /** An inline blob is readable only if one commit wrote its header and all its chunks. */

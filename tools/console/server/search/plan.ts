@@ -31,9 +31,8 @@ export type Plan = {
   readonly isOrdered: boolean;
 };
 
-/** `indexes` is undefined if the cluster cannot have any yet. */
-export function planSearch(query: Query, indexes: readonly IndexInfo[] | undefined): Plan {
-  const fits = (indexes ?? [])
+export function planSearch(query: Query, indexes: readonly IndexInfo[]): Plan {
+  const fits = indexes
     .filter((index) => Buffer.compare(index.prefix, query.prefix) === 0 && !isSelective(index))
     .flatMap((index) => fit(query, index))
     .toSorted((one, other) => other.score - one.score);
@@ -41,7 +40,7 @@ export function planSearch(query: Query, indexes: readonly IndexInfo[] | undefin
   const segments = rangesOn(query, '').map((range) => ({ base: query.prefix, range }));
   const scan = { segments, isOrdered: query.sort === '' };
   const [first] = partsOf(query.prefix);
-  const canIndex = indexes?.every(({ name }) => name !== first) === true;
+  const canIndex = indexes.every(({ name }) => name !== first);
   if (!canIndex || exactOn(query, '')) return { ...scan, method: { kind: 'scan' } };
   if (ready && !query.mustScan) return ready;
   const unused = (ready ?? fits[0])?.index.name;

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { boundaryBytesMax, keyBytesMax } from '../../../../api/index.ts';
 import { hexOf } from '../../../../base/byte-arrays.ts';
 import { IndexCalls } from '../../../../client/core/index.ts';
-import type { IndexInfo, KvorumClient } from '../../../../client/core/index.ts';
+import type { KvorumClient } from '../../../../client/core/index.ts';
 import { isBlobPart } from '../../../transfer/index.ts';
-import { askingExpiry, hasCode, previewEntry } from '../data/entries.ts';
+import { previewEntry } from '../data/entries.ts';
 import type { Stored } from '../data/entries.ts';
 import { decode, encodeField, readField, valuesAt } from '../data/fields.ts';
 import { append, describePart, partsOf } from '../data/keys.ts';
@@ -36,16 +36,15 @@ type Position = { segment: number; matches: number; cursor: string };
 
 export async function searchStep(kv: KvorumClient, search: Search): Promise<SearchStep> {
   const { cursor } = search;
-  const plan = planSearch(search, await listIndexes(kv));
+  const indexes = new IndexCalls(kv);
+  const plan = planSearch(search, await indexes.list());
   const id = idOf(plan);
   const isFirst = !cursor.startsWith(`${id}.`);
   const [, segment = 0, matches = 0, inner = ''] = isFirst ? [] : cursor.split('.');
   const from = { segment: Number(segment), matches: Number(matches), cursor: inner };
-  const { best, scanned, position } = await askingExpiry(
-    async (options) => await read(kv, { search, plan, ...options }, from),
-  );
+  const { best, scanned, position } = await read(kv, { search, plan }, from);
   // A dropped index reads as an empty prefix.
-  if (plan.index && !(await listIndexes(kv))?.some((index) => idOf({ index }) === id)) {
+  if (plan.index && !(await indexes.list()).some((index) => idOf({ index }) === id)) {
     throw new ApiError(
       409,
       'INDEX_NOT_FOUND',
@@ -69,14 +68,6 @@ export async function searchStep(kv: KvorumClient, search: Search): Promise<Sear
   };
 }
 
-/** Returns undefined if the node is too old to have indexes. */
-async function listIndexes(kv: KvorumClient): Promise<readonly IndexInfo[] | undefined> {
-  return await new IndexCalls(kv).list().catch((error: unknown) => {
-    if (!hasCode(error, 'UPGRADE_REQUIRED')) throw error;
-    return undefined;
-  });
-}
-
 function idOf({ index }: Pick<Plan, 'index'>): string {
   if (index === undefined) return 'scan';
   const definition = JSON.stringify([index.name, hexOf(index.prefix), index.fields, index.unique]);
@@ -89,7 +80,7 @@ function isReverse({ isDescending, isBackward }: Search): boolean {
 
 async function read(
   kv: KvorumClient,
-  { search, plan, withExpiry }: { search: Search; plan: Plan; withExpiry: boolean },
+  { search, plan }: { search: Search; plan: Plan },
   from: Position,
 ): Promise<{
   readonly best: readonly Candidate[];
@@ -98,7 +89,7 @@ async function read(
 }> {
   const reverse = isReverse(search);
   const orderOf = matcherOf(search);
-  const options = { reverse, withExpiry, withPrimaryKey: true };
+  const options = { reverse, withExpiry: true, withPrimaryKey: true };
   let position = { ...from };
   let best: Candidate[] = [];
   let [scanned, bytes] = [0, 0];

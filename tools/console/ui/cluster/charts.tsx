@@ -124,7 +124,7 @@ function Chart({ title, empty, series, format, samples, children }: ChartProps):
   );
 }
 
-/** Nodes of release 0.1.0 do not count their requests. */
+/** A rate needs two readings of a node. */
 function isMeasured({ readsPerSecond }: Sample): boolean {
   return readsPerSecond !== null;
 }
