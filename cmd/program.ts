@@ -361,16 +361,14 @@ class ProgramRun {
     if (!isOffline(command)) requireTlsForCa(options, token, io);
     const client = openClient({ endpoints, timeoutMs, database, token, tls });
     const startedAt = clock.monotonic();
-    let endInterrupts: (() => void) | undefined;
-    const interrupted = new Promise<number>((resolve, reject) => {
-      endInterrupts = io.onInterrupt(() => {
-        if (onInterrupt === undefined) {
-          reject(new InterruptedError());
-          return;
-        }
-        const exitCode = onInterrupt();
-        if (exitCode !== undefined) resolve(exitCode);
-      });
+    const { promise: interrupted, resolve, reject } = Promise.withResolvers<number>();
+    const endInterrupts = io.onInterrupt(() => {
+      if (onInterrupt === undefined) {
+        reject(new InterruptedError());
+        return;
+      }
+      const exitCode = onInterrupt();
+      if (exitCode !== undefined) resolve(exitCode);
     });
     try {
       const { exactlyOnce = false } = command.opts<{ readonly exactlyOnce?: boolean }>();
@@ -381,7 +379,7 @@ class ProgramRun {
       const context = { ...offline, client, exactlyOnce, onSending };
       this.exitCode = await Promise.race([action(context), interrupted]);
     } finally {
-      endInterrupts?.();
+      endInterrupts();
       client.close();
       if (options.verbose) {
         const tookMs = Math.round(clock.monotonic() - startedAt);

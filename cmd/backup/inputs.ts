@@ -23,7 +23,7 @@ export async function openSource(text: string, io: CommandIo): Promise<Location>
   return { kind: 'archive', store: standardStreams('standard input', io), name: text };
 }
 
-/** Like `openSource`, with `-` for standard output. Warns of a doubtful target. */
+/** Like `openSource`, with `-` for standard output. Warns of a risky target. */
 export async function openTarget(
   text: string,
   io: CommandIo,

@@ -50,7 +50,7 @@ class Run {
   #callersLeft = 0;
   #inFlight = 0;
   readonly #drained: Wakeup;
-  #finish: () => void = () => undefined;
+  readonly #finished = Promise.withResolvers<void>();
 
   constructor(next: NextOperation, deps: { client: LoadTarget; clock: Clock }) {
     this.#next = next;
@@ -62,13 +62,10 @@ class Run {
 
   async toEnd(options: LoadOptions): Promise<LoadResult> {
     const { signal, durationMs, onProgress } = options;
-    const finished = new Promise<void>((resolve) => {
-      this.#finish = resolve;
-    });
     const begin = (): void => {
       options.onMeasure?.();
       this.#tally.begin();
-      end = this.#clock.after(durationMs, this.#finish);
+      end = this.#clock.after(durationMs, this.#finished.resolve);
       if (onProgress !== undefined) this.#reportProgress(onProgress);
     };
     let end = this.#clock.after(0, () => undefined);
@@ -77,12 +74,12 @@ class Run {
       warmup.cancel();
       begin();
     }
-    const onAbort = (): void => this.#finish();
+    const onAbort = (): void => this.#finished.resolve();
     signal?.addEventListener('abort', onAbort);
-    if (signal?.aborted === true) this.#finish();
+    if (signal?.aborted === true) this.#finished.resolve();
     this.#callersLeft = options.concurrency;
     for (let count = 0; count < options.concurrency; count += 1) this.send(new Caller(this));
-    await finished;
+    await this.#finished.promise;
     this.#isFinished = true;
     warmup.cancel();
     end.cancel();
@@ -98,7 +95,7 @@ class Run {
     const operation = this.#next();
     if (operation === undefined) {
       this.#callersLeft -= 1;
-      if (this.#callersLeft === 0) this.#finish();
+      if (this.#callersLeft === 0) this.#finished.resolve();
       return;
     }
     this.#inFlight += 1;

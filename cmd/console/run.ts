@@ -39,11 +39,9 @@ export async function runConsole(
     ? openCluster(global, raw, deps)
     : openDirectory(expandHome(directory), global, deps));
   let running: RunningConsole | undefined;
-  let endInterrupts: (() => void) | undefined;
+  const { promise: interrupted, resolve } = Promise.withResolvers<void>();
+  const endInterrupts = io.onInterrupt(resolve);
   try {
-    const interrupted = new Promise<void>((resolve) => {
-      endInterrupts = io.onInterrupt(resolve);
-    });
     running = await listen(backend, options);
     if (options.tls === undefined && !running.isLoopback) io.writeError(clearTextWarning);
     if (!global.quiet) io.writeError(describeStart(backend, options));
@@ -54,7 +52,7 @@ export async function runConsole(
     await running?.close();
     backend.close();
     await stopNode?.();
-    endInterrupts?.();
+    endInterrupts();
   }
 }
 

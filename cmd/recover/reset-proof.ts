@@ -21,13 +21,9 @@ export async function writeResetProof(
   const remove = async (): Promise<void> => await rm(path, { force: true });
   await remove();
   // Exclusive creation follows no link, which matters when root writes into the directory of another user.
-  const file = await open(path, 'wx', 0o600);
-  try {
-    await file.writeFile(proofOf(request));
-    await file.chmod(0o644);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, 'wx', 0o600);
+  await file.writeFile(proofOf(request));
+  await file.chmod(0o644);
   return remove;
 }
 
@@ -39,7 +35,7 @@ export async function takeResetProof(directory: string, request: AdminReset): Pr
   const path = `${directory}/${resetProofName}`;
   const proof = proofOf(request);
   const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-  const file = await open(path, flags).catch(() => undefined);
+  await using file = await open(path, flags).catch(() => undefined);
   if (file === undefined) return false;
   try {
     const stats = await file.stat();
@@ -53,7 +49,5 @@ export async function takeResetProof(directory: string, request: AdminReset): Pr
   } catch {
     // No caller may stop the node through a file that it cannot read or remove.
     return false;
-  } finally {
-    await file.close();
   }
 }

@@ -96,12 +96,12 @@ export class ReplacedTokens {
 
   #remember(): void {
     for (const kind of kinds) {
-      const held = this.#deps.files.hashesOf(kind);
-      if (held === undefined) continue;
+      const current = this.#deps.files.hashesOf(kind);
+      if (current === undefined) continue;
       // A setting that was removed replaces nothing, and neither does a later one.
-      const before = held.length === 0 ? [] : this.#known[kind];
-      const replaced = before.filter((hash) => !held.includes(hash));
-      this.#known[kind] = [...replaced, ...held].slice(-rememberedMax);
+      const before = current.length === 0 ? [] : this.#known[kind];
+      const replaced = before.filter((hash) => !current.includes(hash));
+      this.#known[kind] = [...replaced, ...current].slice(-rememberedMax);
     }
   }
 
@@ -129,12 +129,12 @@ export class ReplacedTokens {
   /** Returns the valid tokens that a valid token has replaced in the file, and forgets those that have ended. */
   #findReplaced(kind: keyof FileTokenHashes): readonly string[] {
     const { files, catalog } = this.#deps;
-    const held = files.hashesOf(kind) ?? [];
+    const current = files.hashesOf(kind) ?? [];
     const isValid = (hash: string): boolean => catalog().findToken(hash) !== undefined;
     // A file with a revoked token must not end the last token that works. A creation also shows that this node has caught up.
-    if (!held.some((hash) => files.isCreated(hash) && isValid(hash))) return [];
-    this.#known[kind] = this.#known[kind].filter((hash) => held.includes(hash) || isValid(hash));
-    return this.#known[kind].filter((hash) => !held.includes(hash));
+    if (!current.some((hash) => files.isCreated(hash) && isValid(hash))) return [];
+    this.#known[kind] = this.#known[kind].filter((hash) => current.includes(hash) || isValid(hash));
+    return this.#known[kind].filter((hash) => !current.includes(hash));
   }
 
   /** On a full disk the node goes on with what it knows, and the next step tries again. */

@@ -36,7 +36,7 @@ export async function surveyTokenFiles({ own, otherGroups, fetch }: Deps): Promi
         const report = nodeId === own.nodeId ? own : await ask(peerAddress);
         // Another node may have taken the address of a member that is down.
         if (report?.nodeId !== nodeId) silent.push(name);
-        else for (const id of report.tokenIds) holders.set(id, [...(holders.get(id) ?? []), name]);
+        else for (const id of report.tokenIds) holders.getOrInsert(id, []).push(name);
       }),
     );
   };

@@ -76,10 +76,8 @@ export class TransferRun {
   /** Runs `action` until it ends or is interrupted. `name` is that of the source or target. */
   async run(name: string, action: () => Promise<void>): Promise<void> {
     const { io } = this.#deps;
-    let endInterrupts: (() => void) | undefined;
-    const interrupted = new Promise<never>((_, reject) => {
-      endInterrupts = io.onInterrupt(() => reject(new InterruptedError()));
-    });
+    const { promise: interrupted, reject } = Promise.withResolvers<never>();
+    const endInterrupts = io.onInterrupt(() => reject(new InterruptedError()));
     try {
       await Promise.race([action(), interrupted]);
     } catch (error) {
@@ -87,7 +85,7 @@ export class TransferRun {
       const { code, message } = error;
       throw new CommandError(`${name}: ${message}`, { code, exitCode: exitCodeOf[code] });
     } finally {
-      endInterrupts?.();
+      endInterrupts();
       this.#line.clear();
     }
   }

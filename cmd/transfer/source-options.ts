@@ -41,7 +41,7 @@ export function requireNoUrlOptions({ sourceTokenFile, sourceWait }: RawTransfer
   if (sourceWait !== undefined) throw new UsageError('--source-wait applies only to a URL');
 }
 
-/** Prints what the reads have cost in the source's quota (M-4), and returns that as fields of the JSON result. */
+/** Prints what the reads have cost in the source's quota (F-4), and returns that as fields of the JSON result. */
 export function reportCost({ cost }: Source, run: TransferRun): object {
   if (cost === undefined) return {};
   const counts = describeCounts({ entries: cost.entries, messages: 0 });

@@ -27,7 +27,7 @@ export async function runVerify(
   // An entry that was copied again after the pass has a new lifetime.
   const isRenewed: VerifyOptions['isRenewed'] =
     isSame && last.seen
-      ? (wanted, held) => indexOf(held) <= last.index && renewals.isRenewed(wanted)
+      ? (wanted, target) => indexOf(target) <= last.index && renewals.isRenewed(wanted)
       : undefined;
   const verdict = await verifyItems(source, database, { ...options, prefix, notes, isRenewed });
   const { entries, messages, differences, notCompared } = verdict;

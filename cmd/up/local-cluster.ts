@@ -83,8 +83,7 @@ export class LocalCluster {
   readonly #client: ClusterClient;
   readonly #supervisor: Supervisor;
   readonly #printer: Printer;
-  readonly #stopped: Promise<void>;
-  #requestStop: () => void = () => undefined;
+  readonly #stopped = Promise.withResolvers<void>();
   #isStopping = false;
   #onGiveUp: (code: ExitCode) => void = () => undefined;
   #console: Promise<UpConsole | undefined> | undefined;
@@ -103,9 +102,6 @@ export class LocalCluster {
       endpoints: this.#plans.map(({ grpcAddress }) => grpcAddress),
       timeoutMs: 1_000,
       token: options.callerToken,
-    });
-    this.#stopped = new Promise((settle) => {
-      this.#requestStop = settle;
     });
     this.#supervisor = new Supervisor(plans, {
       clock: deps.clock,
@@ -145,7 +141,7 @@ export class LocalCluster {
       if (this.#deps.io.stdinIsTerminal && !this.#isStopping) {
         endKeys = this.#deps.onKey((key) => this.#onKey(key));
       }
-      await this.#stopped;
+      await this.#stopped.promise;
       return exitCodes.done;
     } finally {
       this.#isStopping = true;
@@ -166,7 +162,7 @@ export class LocalCluster {
   #interrupt(): void {
     if (this.#isStopping) this.#supervisor.killAll();
     this.#isStopping = true;
-    this.#requestStop();
+    this.#stopped.resolve();
   }
 
   /** Waits until all nodes respond and one leads. Returns an exit code if that fails. */

@@ -12,8 +12,8 @@ export type Entry = {
   readonly versionstamp?: Uint8Array | undefined;
   /** Where it is in a text file. */
   readonly line?: number;
-  /** In a sync: the database's entry of this key. */
-  readonly held?: Entry | undefined;
+  /** In a sync: the target's entry of this key. */
+  readonly target?: Entry | undefined;
 };
 
 export type Message = {

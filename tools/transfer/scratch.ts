@@ -18,4 +18,6 @@ export class Scratch {
     process.off('exit', this.remove);
     rmSync(this.#directory, { recursive: true, force: true });
   };
+
+  readonly [Symbol.dispose] = this.remove;
 }

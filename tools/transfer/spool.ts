@@ -61,4 +61,6 @@ export class Spool<T> {
     await this.#file?.close();
     this.#scratch?.remove();
   }
+
+  readonly [Symbol.asyncDispose] = (): Promise<void> => this.close();
 }

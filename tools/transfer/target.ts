@@ -100,13 +100,9 @@ export async function* encodeItems(
   }
   if (options.format === 'json')
     throw invalidTarget('an export does not write a JSON array; choose ndjson, csv or sqlite');
-  const scratch = new Scratch(tmpdir());
-  try {
-    await writeSqlite(scratch.path, pages, options);
-    yield* createReadStream(scratch.path);
-  } finally {
-    scratch.remove();
-  }
+  using scratch = new Scratch(tmpdir());
+  await writeSqlite(scratch.path, pages, options);
+  yield* createReadStream(scratch.path);
 }
 
 async function writeSqlite(

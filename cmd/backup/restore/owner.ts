@@ -82,13 +82,13 @@ export async function requireOwner(
 ): Promise<RestoredState> {
   const { machine } = state;
   const { directory } = machine.catalog;
-  const doubt = findDoubt(machine, name, goal);
-  if (doubt === undefined) return state;
+  const mismatch = findDoubt(machine, name, goal);
+  if (mismatch === undefined) return state;
   const group = directory.groups.get(directory.ownNumber)?.name ?? 'g1';
   await machine.close();
   throw new BackupError(
     'NOT_FOUND',
-    doubt === 'another point'
+    mismatch === 'another point'
       ? `the backup does not cover that versionstamp of "${name}"; omit --at`
       : `group ${group} did not own the database "${name}" at that point; restore from a repository with all groups, without --group`,
   );
@@ -121,7 +121,7 @@ export function findFolders({ repository, choice, reading }: OwnerSearch): reado
   });
 }
 
-/** Begins with the present owner, and follows the directory. Reads all groups only if none is the owner beyond doubt. */
+/** Begins with the present owner, and follows the directory. Reads all groups only if none is certainly the owner. */
 async function findMoment(folders: readonly Folder[], search: OwnerSearch): Promise<RestoredState> {
   const {
     choice: { goal, database },

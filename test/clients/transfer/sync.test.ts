@@ -1,4 +1,4 @@
-/** `kvorum import --sync` and `--verify` (M-3 to M-6). */
+/** `kvorum import --sync` and `--verify` (F-3 to F-6). */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';

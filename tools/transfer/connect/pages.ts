@@ -9,7 +9,7 @@ const pageBytes = 4 * 1024 * 1024;
 /** Each holds one page. */
 const rangesAtOnce = 16;
 
-/** Reads the first pages of the parts between `cuts` ahead, so that the round trips overlap (M-3). */
+/** Reads the first pages of the parts between `cuts` ahead, so that the round trips overlap (F-3). */
 export async function* readRange(
   server: ConnectServer,
   { start, end }: Range,

@@ -1,4 +1,4 @@
-/** One HTTP request to a KV Connect server. Only silence ends the request, so a slow link gets all the time it needs (M-2). */
+/** One HTTP request to a KV Connect server. Only silence ends the request, so a slow link gets all the time it needs (F-2). */
 import { abortable } from '../../../base/abortable-fetch.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { briefReasonOf } from '../../../base/errors.ts';

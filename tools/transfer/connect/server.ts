@@ -1,4 +1,4 @@
-/** Reads from any KV Connect server, through outages and changes of its endpoints (M-1). Reads may run concurrently. */
+/** Reads from any KV Connect server, through outages and changes of its endpoints (F-1). Reads may run concurrently. */
 import { setMaxListeners } from 'node:events';
 import { fieldsMax } from '../../../api/index.ts';
 import { reasonOf } from '../../../base/errors.ts';

@@ -18,7 +18,7 @@ export class NumberReader {
   #seen: DecimalMark | undefined;
   #hasAmbiguous = false;
 
-  /** An export separates no thousands, so its own decimal mark is never in doubt. */
+  /** An export separates no thousands, so its own decimal mark is never ambiguous. */
   constructor(given: DecimalMark | undefined, exportSeparator: string | undefined) {
     this.#given = given;
     if (exportSeparator === ',' || exportSeparator === ';')
@@ -26,11 +26,11 @@ export class NumberReader {
   }
 
   /** A number such as 1.250 was shown, and no other has settled the mark yet. */
-  get isInDoubt(): boolean {
+  get isAmbiguous(): boolean {
     return this.#hasAmbiguous && this.#seen === undefined;
   }
 
-  /** Learns the mark from a cell, before any earlier cell in doubt is read. */
+  /** Learns the mark from a cell, before any earlier ambiguous cell is read. */
   show(cell: string): void {
     if ((this.#given ?? this.#seen) !== undefined || !/[.,]/.test(cell)) return;
     const [mark, other] = marksOf(cell.trim());

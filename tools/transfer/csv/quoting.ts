@@ -38,11 +38,11 @@ export class QuotingCheck {
     // Only a program that quotes would put the header in quotes.
     if (this.#hasQuotedHeader) return;
     if (quoted.size > 0 && this.#holdsRows(row, width))
-      throw inDoubt(line, 'has a cell in quotes that holds whole rows');
+      throw ambiguous(line, 'has a cell in quotes that holds whole rows');
     for (let at = 0; at < cells.length; at += 1) {
       const cell = cells[at] ?? '';
       if (cell === '\\N' && !quoted.has(at))
-        throw inDoubt(line, 'has \\N, which may be text or stand for null');
+        throw ambiguous(line, 'has \\N, which may be text or stand for null');
       if (this.#isCsv || cell === '') continue;
       if (!quoted.has(at)) this.#hasUnquoted.add(at);
       else if (!/[",;|\t\r\n]|^\s|\s$/.test(cell) && !cell.includes(this.#separator))
@@ -53,16 +53,16 @@ export class QuotingCheck {
 
   /** psql writes a footer only below text without quoting. */
   addFooter(): void {
-    if (this.#firstQuoted !== undefined) throw inDoubt(this.#firstQuoted, mayBeText);
+    if (this.#firstQuoted !== undefined) throw ambiguous(this.#firstQuoted, mayBeText);
   }
 
   end(): void {
     if (this.#firstEscape !== undefined && !this.#hasPlainBackslash) {
       const { line, escape } = this.#firstEscape;
-      throw inDoubt(line, `has ${shorten(escape)}, which may be text or an escape`);
+      throw ambiguous(line, `has ${shorten(escape)}, which may be text or an escape`);
     }
     for (const [at, line] of this.#needlessQuotes)
-      if (this.#hasUnquoted.has(at)) throw inDoubt(line, mayBeText);
+      if (this.#hasUnquoted.has(at)) throw ambiguous(line, mayBeText);
   }
 
   #addBackslashes(line: number, cell: string): void {
@@ -90,7 +90,7 @@ export class QuotingCheck {
 
 const mayBeText = 'has a cell in quotes, which may be part of its text';
 
-function inDoubt(line: number, problem: string): TransferError {
+function ambiguous(line: number, problem: string): TransferError {
   return invalidSource(
     `line ${line} ${problem}; pass --quoting backslash for PostgreSQL's text format, --quoting none for other text without quoting, or --quoting double for CSV`,
   );

@@ -64,7 +64,7 @@ class TableReader {
       table.showNumbers(row);
       this.#waiting.push([table, row]);
       this.#last = row;
-      if (this.#numbers.isInDoubt) {
+      if (this.#numbers.isAmbiguous) {
         for (const cell of row.cells) this.#waitingBytes += cellOverheadBytes + 2 * cell.length;
         if (this.#waitingBytes <= waitingBytesMax) continue;
       }

@@ -35,11 +35,11 @@ export async function textReader(head: Buffer, options: Options): Promise<Reader
   const format = options.format ?? apparent;
   const kind = format === 'csv' ? 'csv' : 'json';
   // A wrong format fails with a puzzling error, such as one about the syntax of JSON in a table.
-  const isDoubtful =
+  const mayBeOtherFormat =
     (kind === 'csv') !== (apparent === 'csv') ||
     (options.format === undefined && /^\s*[[{][^"[{]/.test(preview));
   const explain = (error: unknown): unknown =>
-    isDoubtful && error instanceof TransferError
+    mayBeOtherFormat && error instanceof TransferError
       ? invalidSource(`${error.message}; it was read as ${format}, unless --format names another`)
       : error;
   try {

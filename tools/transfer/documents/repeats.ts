@@ -19,23 +19,19 @@ export async function requireNoRepeats(
   read: () => SourcePages,
   roundKeys: number = roundKeysMax,
 ): Promise<void> {
-  const scratch = new Scratch(tmpdir());
-  try {
-    let count = 0;
-    for await (const entries of entriesOf(read())) {
-      const digests = entries.map(({ key }) =>
-        hash('sha256', key, 'buffer').subarray(0, digestBytes),
-      );
-      await appendFile(scratch.path, Buffer.concat(digests));
-      count += entries.length;
-    }
-    const rounds = Math.ceil(count / roundKeys);
-    for (let round = 0; round < rounds; round += 1) {
-      const repeat = await findRepeat(scratch.path, round, rounds);
-      if (repeat !== undefined) throw invalidSource(await describeRepeat(read(), repeat));
-    }
-  } finally {
-    scratch.remove();
+  using scratch = new Scratch(tmpdir());
+  let count = 0;
+  for await (const entries of entriesOf(read())) {
+    const digests = entries.map(({ key }) =>
+      hash('sha256', key, 'buffer').subarray(0, digestBytes),
+    );
+    await appendFile(scratch.path, Buffer.concat(digests));
+    count += entries.length;
+  }
+  const rounds = Math.ceil(count / roundKeys);
+  for (let round = 0; round < rounds; round += 1) {
+    const repeat = await findRepeat(scratch.path, round, rounds);
+    if (repeat !== undefined) throw invalidSource(await describeRepeat(read(), repeat));
   }
 }
 

@@ -20,13 +20,13 @@ export async function findExisting<T extends Keyed>(
 ): Promise<ReadonlySet<T>> {
   // One seek answers the usual case: a sorted source, and nothing in its range.
   if (isAscending(entries) && (await isRangeEmpty(client, entries))) return new Set();
-  const held = await readKeys(
+  const targets = await readKeys(
     client,
     entries.map(({ key }) => key),
   );
   const repeated = findRepeated(entries);
   return new Set(
-    entries.filter((entry, at) => held[at]?.versionstamp !== undefined || repeated.has(entry)),
+    entries.filter((entry, at) => targets[at]?.versionstamp !== undefined || repeated.has(entry)),
   );
 }
 

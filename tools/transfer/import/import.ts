@@ -198,9 +198,9 @@ class Import {
       anchor && readAfter
         ? definitions.take(readAfter(keys.unmap(anchor.key)))
         : noteUnusedRules(definitions.take(read()), expiries, notes);
-    const onHeld = (entries: number): void => onProgress('checking', { ...noProgress, entries });
+    const onSpooled = (entries: number): void => onProgress('checking', { ...noProgress, entries });
     const mapped =
-      isWritten && !isRepeatable ? keys.mapOnce(pages, notes, onHeld) : keys.map(pages, notes);
+      isWritten && !isRepeatable ? keys.mapOnce(pages, notes, onSpooled) : keys.map(pages, notes);
     return identifyMessages(this.#oldMarkers.watch(this.#stamps.watch(mapped)));
   }
 

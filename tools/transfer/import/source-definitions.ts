@@ -95,9 +95,9 @@ export class SourceDefinitions {
     if (before !== undefined) throw invalidSource(`it has two definitions of ${label}`);
     if (this.#seen.set(label, json).size > definitionsMax)
       throw invalidSource(`it has over ${definitionsMax} indexes and schedules`);
-    const held = await this.#compare(definition);
-    if (held === 'same') return;
-    if (held === 'absent' || (ifExists === 'overwrite' && definition.kind === 'schedule')) {
+    const match = await this.#compare(definition);
+    if (match === 'same') return;
+    if (match === 'absent' || (ifExists === 'overwrite' && definition.kind === 'schedule')) {
       this.#wanted.add(definition);
       if (definition.kind === 'index') this.#names.set(encodeKey([definition.name]), definition);
     } else if (ifExists === 'skip') {
@@ -115,16 +115,17 @@ export class SourceDefinitions {
     const { kv, queues } = this.#database;
     const hasName = ({ name }: { name: string }): boolean => name === definition.name;
     if (definition.kind === 'schedule') {
-      const held = (await queues.schedules()).find(hasName);
-      if (held === undefined) return 'absent';
-      const isSame = definitionToJson(toScheduleDefinition(held)) === definitionToJson(definition);
+      const target = (await queues.schedules()).find(hasName);
+      if (target === undefined) return 'absent';
+      const isSame =
+        definitionToJson(toScheduleDefinition(target)) === definitionToJson(definition);
       return isSame ? 'same' : 'other';
     }
-    const held = (await listIndexes(kv)).find(hasName);
-    if (held === undefined || held.state === 'failed') return 'absent';
-    if (!isSameIndex(held, definition)) return 'other';
+    const target = (await listIndexes(kv)).find(hasName);
+    if (target === undefined || target.state === 'failed') return 'absent';
+    if (!isSameIndex(target, definition)) return 'other';
     // A run that was stopped may have left the build unfinished, and the build may still fail.
-    return held.state === 'ready' ? 'same' : 'absent';
+    return target.state === 'ready' ? 'same' : 'absent';
   }
 
   /** A program in Deno may have written the keys of an index into an exported file. No index can have their name. */

@@ -21,7 +21,7 @@ const hostedPattern = /(?<![\da-f])01[\da-f]{14}0000(?![\da-f])/;
 /** Within a longer string, these forms are unlikely to be a random id. With 0001, they are what the mapping gives. */
 const embeddedPattern = /(?<![\da-f])(?:0100|0001)(?:00[\da-f]{14}|[\da-f]{12}0000)(?![\da-f])/g;
 const namedMax = 10;
-const heldBytesMax = 16 * 1024 * 1024;
+const spoolBytesMax = 16 * 1024 * 1024;
 
 export type StampChoice = {
   readonly mappedPrefixes: readonly Uint8Array[];
@@ -97,33 +97,33 @@ export class StampedKeys {
 
   /**
    * Like `map`, for a caller that writes at once and cannot read the source twice. A source that may come from Deploy is
-   * held back until all of it is read. Any other source gives out lower versionstamps itself, and is refused at the key.
+   * spooled until all of it is read. Any other source gives out lower versionstamps itself, and is refused at the key.
    */
-  async *mapOnce(pages: Pages, notes: Notes | undefined, onHeld: (count: number) => void): Pages {
-    const source: { isHeld?: boolean } = this.#keeps ? { isHeld: false } : {};
+  async *mapOnce(
+    pages: Pages,
+    notes: Notes | undefined,
+    onSpooled: (count: number) => void,
+  ): Pages {
+    const source: { isSpooled?: boolean } = this.#keeps ? { isSpooled: false } : {};
     const watched = async function* (): Pages {
       for await (const page of pages) {
-        if (page.length > 0) source.isHeld ??= page.some(mayBeHosted);
+        if (page.length > 0) source.isSpooled ??= page.some(mayBeHosted);
         yield page;
       }
     };
-    const held = new Spool<Item>('the source', heldBytesMax);
-    try {
-      let count = 0;
-      for await (const page of this.map(watched(), notes)) {
-        if (source.isHeld === true) {
-          // After a key that is refused, the rest is read only for its prefixes.
-          if (this.#unmapped.example === undefined) await held.add(page);
-          onHeld((count += page.length));
-        } else {
-          this.#requireChoice();
-          yield page;
-        }
+    await using spool = new Spool<Item>('the source', spoolBytesMax);
+    let count = 0;
+    for await (const page of this.map(watched(), notes)) {
+      if (source.isSpooled === true) {
+        // After a key that is refused, the rest is read only for its prefixes.
+        if (this.#unmapped.example === undefined) await spool.add(page);
+        onSpooled((count += page.length));
+      } else {
+        this.#requireChoice();
+        yield page;
       }
-      yield* held.read();
-    } finally {
-      await held.close();
     }
+    yield* spool.read();
   }
 
   /** Returns the source's key for a key that was imported. */

@@ -39,7 +39,7 @@ const schema = `
 export type UniqueIndex = IndexDefinition & { readonly state?: string };
 
 type Index = UniqueIndex & { readonly keysOf: IndexKeysOf };
-type Named = { readonly key: Uint8Array; readonly line?: number; readonly isHeld: boolean };
+type Named = { readonly key: Uint8Array; readonly line?: number; readonly isInTarget: boolean };
 type Claim = { readonly indexKey: Uint8Array; readonly position: number; readonly id: number };
 
 /** True for an entry of the database that will be deleted, unless it is replaced. */
@@ -51,10 +51,10 @@ type CheckOptions = {
 
 /** Returns the unique indexes that the database maintains, and those that the source adds. */
 export function findUnique(
-  held: readonly UniqueIndex[],
+  existing: readonly UniqueIndex[],
   added: readonly UniqueIndex[] = [],
 ): readonly UniqueIndex[] {
-  const kept = held.filter(({ state }) => state !== 'failed');
+  const kept = existing.filter(({ state }) => state !== 'failed');
   const others = added.filter((index) => kept.every(({ name }) => name !== index.name));
   return [...kept, ...others].filter(({ unique }) => unique);
 }
@@ -219,7 +219,7 @@ export class UniqueValues<T extends Write = Write> {
         const key = found[at]?.primaryKey;
         if (key === undefined || isDeleted(key)) continue;
         const holder = this.#idOf(key) ?? -1;
-        if (holder < 0) throw this.#duplicate(claim, { key, isHeld: true });
+        if (holder < 0) throw this.#duplicate(claim, { key, isInTarget: true });
         if (holder !== claim.id)
           void sql.run`insert or ignore into waits values (${claim.id}, ${holder})`;
       }
@@ -230,16 +230,16 @@ export class UniqueValues<T extends Write = Write> {
 
   #named(id: number): Named {
     const { key, line } = this.#sql.get`select key, line from entries where id = ${id}` ?? {};
-    return { key: toBytes(key), isHeld: id < 0, ...(typeof line === 'number' && { line }) };
+    return { key: toBytes(key), isInTarget: id < 0, ...(typeof line === 'number' && { line }) };
   }
 
   #duplicate({ indexKey, position, id }: Claim, other: Named, count = 1): TransferError {
     const { name = '', leadingParts = 0 } = this.indexes[position] ?? {};
     const [entry, value] = [this.#named(id), describeValue(indexKey, leadingParts)];
     const line = other.line === undefined ? '' : ` on line ${other.line}`;
-    const holder = describe({ key: other.key }) + (other.isHeld ? ' in the database' : line);
+    const holder = describe({ key: other.key }) + (other.isInTarget ? ' in the database' : line);
     const total = count > 1 ? `; duplicates in all: ${count}` : '';
-    if (entry.isHeld)
+    if (entry.isInTarget)
       return refusedIndex({ name }, `${describe(entry)} and ${holder} both have ${value}${total}`);
     return refused(
       entry,

@@ -13,11 +13,11 @@ export type Account = Tally & {
   /** Identifies the rewrites that every entry has had. Empty while a pass applies other rewrites. */
   readonly flags: string;
   readonly settings?: Settings;
-  /** Why the next pass must not trust this account. */
+  /** Why the next pass is refused without --discard-changes. Stored accounts have this field name. */
   readonly doubt?: string | undefined;
   /** No entry that a pass has seen or written is newer than this. */
   readonly index: number;
-  /** See `HeldMessages.digest`. Absent with a prefix, and while a pass cancels messages. */
+  /** See `TargetMessages.digest`. Absent with a prefix, and while a pass cancels messages. */
   readonly messages?: string | undefined;
   readonly seen?: SeenStamps | undefined;
 };
@@ -48,8 +48,8 @@ export async function readAccount(kv: Database['kv'], id: string): Promise<Accou
     return { ...stored, sum: BigInt(stored.sum) };
   } catch {
     // An error here would leave no way to start over.
-    const doubt = 'the record of the last pass is damaged';
-    return { source: '', flags: '', count: 0, sum: 0n, index: Infinity, doubt };
+    const refusalReason = 'the record of the last pass is damaged';
+    return { source: '', flags: '', count: 0, sum: 0n, index: Infinity, doubt: refusalReason };
   }
 }
 

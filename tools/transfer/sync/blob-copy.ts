@@ -7,10 +7,10 @@ import type { Keyed } from '../import/writes.ts';
 import { asBuffer, type Entry } from '../item.ts';
 
 /** True for a blob's header that the pass is sure to write, and that takes the place of any inline chunks under its key. */
-export function replacesChunks({ value, held }: Pick<Entry, 'value' | 'held'>): boolean {
+export function replacesChunks({ value, target }: Pick<Entry, 'value' | 'target'>): boolean {
   const header = readHeader(value);
   if (header === undefined) return false;
-  const old = held && readHeader(held.value);
+  const old = target && readHeader(target.value);
   if (header.layout === 'exported') return old?.layout !== 'uploaded';
   return old?.layout === 'inline' && old.bytes > header.bytes;
 }
@@ -36,7 +36,7 @@ export class BlobCopy {
   isDifferent = false;
   readonly #blobs: Database['kv']['blobs'];
   readonly #isWritten: boolean;
-  readonly #held: AsyncGenerator<Uint8Array, void> | undefined;
+  readonly #targetChunks: AsyncGenerator<Uint8Array, void> | undefined;
 
   /** With `mayBeEqual`, the database's blob has the right expiry. */
   constructor(
@@ -44,18 +44,18 @@ export class BlobCopy {
     first: Chunk,
     { mayBeEqual, isWritten }: { readonly mayBeEqual: boolean; readonly isWritten: boolean },
   ) {
-    const header = first.held && readHeader(first.held.value);
+    const header = first.target && readHeader(first.target.value);
     this.#blobs = kv.blobs;
     this.#isWritten = isWritten;
     if (mayBeEqual && header?.layout === 'uploaded' && header.bytes === first.blobBytes)
-      this.#held = this.#read(first);
+      this.#targetChunks = this.#read(first);
   }
 
   async add(chunk: Chunk): Promise<void> {
     if (!this.isDifferent) {
-      const held = (await this.#held?.next())?.value;
-      this.isDifferent = held === undefined || !asBuffer(held).equals(chunk.data);
-      if (this.isDifferent || chunk.isLast) await this.#held?.return();
+      const target = (await this.#targetChunks?.next())?.value;
+      this.isDifferent = target === undefined || !asBuffer(target).equals(chunk.data);
+      if (this.isDifferent || chunk.isLast) await this.#targetChunks?.return();
     }
     if (!this.isDifferent || !this.#isWritten) return;
     const blob = this.upload ?? (await this.#begin(chunk));

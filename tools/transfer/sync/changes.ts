@@ -22,8 +22,8 @@ const slotsMax = limits.checksMax - 1;
 /** What is committed together. */
 export type Change = {
   readonly mutations: readonly Mutation[];
-  /** The database's entry for each mutation. */
-  readonly held: readonly (Entry | undefined)[];
+  /** The target's entry for each mutation. */
+  readonly targets: readonly (Entry | undefined)[];
   readonly message?: Message;
 };
 
@@ -51,7 +51,7 @@ export class Changes {
 
   /** Waits only if the batch before is still being committed. */
   async add(change: Change): Promise<void> {
-    for (const entry of change.held)
+    for (const entry of change.targets)
       if (entry && indexOf(entry) > this.#options.surveyedIndex) throw writtenMeanwhile(entry);
     const [slots, bytes] = [Math.max(1, change.mutations.length), bytesOfChange(change)];
     if (this.#size.slots + slots > slotsMax || this.#size.bytes + bytes > batchBytesMax)
@@ -64,17 +64,17 @@ export class Changes {
   /** Adds the `mutations` that store an entry or a blob. */
   async put(unit: Keyed, mutations: readonly Mutation[]): Promise<void> {
     const parts = unit.kind === 'entry' ? unit.parts : [];
-    if (parts === undefined) return await this.add({ mutations, held: [unit.held] });
+    if (parts === undefined) return await this.add({ mutations, targets: [unit.target] });
     const old = await findOldChunks(this.#options.database, unit);
     await this.add({
       mutations: [...mutations, ...old.map(({ key }) => ({ kind: 'delete', key }) as const)],
-      held: [...[...parts, unit].map(({ held }) => held), ...old],
+      targets: [...[...parts, unit].map(({ target }) => target), ...old],
     });
   }
 
   /** Resolves once the messages are committed. */
   async enqueue(messages: readonly Message[]): Promise<void> {
-    for (const message of messages) await this.add({ mutations: [], held: [], message });
+    for (const message of messages) await this.add({ mutations: [], targets: [], message });
     await this.flush();
   }
 
@@ -111,7 +111,7 @@ export class Changes {
 
   async #commit(batch: readonly Change[], options: { readonly mayDefer: boolean }): Promise<void> {
     const { ledger, stamps, onWrite } = this.#options;
-    const { mutations, held } = merge(batch);
+    const { mutations, targets } = merge(batch);
     const messages = batch.flatMap(({ message }) => message ?? []);
     const enqueuedDigest = messages.reduce((sum, message) => sum + hashOf(message), 0n);
     onWrite();
@@ -119,16 +119,16 @@ export class Changes {
       for (let isDone = false; !isDone;) {
         const checks = mutations.map(({ key }, at) => ({
           key,
-          versionstamp: held[at]?.versionstamp,
+          versionstamp: targets[at]?.versionstamp,
         }));
         const write = { checks, mutations, enqueues: messages.map(toEnqueue) };
-        const replaced = held.filter((entry) => entry !== undefined);
+        const replaced = targets.filter((entry) => entry !== undefined);
         const failed = await ledger.commit(write, { replaced, enqueuedDigest }, stamps);
         isDone = failed.length === 0;
         for (const at of failed) {
-          if (!ledger.mayHaveExpired(held[at])) throw writtenMeanwhile(checks[at] ?? {});
+          if (!ledger.mayHaveExpired(targets[at])) throw writtenMeanwhile(checks[at] ?? {});
           // The entry may have expired. If another client has written the key, the next check fails too.
-          held[at] = undefined;
+          targets[at] = undefined;
         }
       }
     } catch (error) {
@@ -164,24 +164,27 @@ export class Changes {
 function toChange({ kind, key, write }: Step<Change>): Change {
   if (kind === 'write') return write;
   const at = write.mutations.findLastIndex((mutation) => mutation.kind === 'set');
-  if (kind === 'restore') return { ...write, held: write.held.with(at, undefined) };
-  return { mutations: [{ kind: 'delete', key }], held: [write.held[at]] };
+  if (kind === 'restore') return { ...write, targets: write.targets.with(at, undefined) };
+  return { mutations: [{ kind: 'delete', key }], targets: [write.targets[at]] };
 }
 
 /** Checks see the state before the commit. So a key that is removed and restored has its last mutation, and its first entry. */
-function merge(batch: readonly Change[]): { mutations: Mutation[]; held: (Entry | undefined)[] } {
+function merge(batch: readonly Change[]): {
+  mutations: Mutation[];
+  targets: (Entry | undefined)[];
+} {
   const mutations: Mutation[] = [];
-  const held: (Entry | undefined)[] = [];
+  const targets: (Entry | undefined)[] = [];
   const positions = new Map<string, number>();
   for (const change of batch) {
     for (const [at, mutation] of change.mutations.entries()) {
       const name = hexOf(mutation.key);
-      const position = positions.get(name) ?? held.push(change.held[at]) - 1;
+      const position = positions.get(name) ?? targets.push(change.targets[at]) - 1;
       positions.set(name, position);
       mutations[position] = mutation;
     }
   }
-  return { mutations, held };
+  return { mutations, targets };
 }
 
 function bytesOfChange({ mutations, message }: Change): number {

@@ -1,4 +1,4 @@
-/** Keeps a pass from deleting most of the database, as it would if its source had gone blank or were misread. */
+/** Keeps a pass from deleting most of the database, as it would if its source had gone blank or were misread (F-5). */
 import { isBlobPart } from '../blobs.ts';
 import { TransferError } from '../errors.ts';
 import type { Keyed } from '../import/writes.ts';
@@ -6,16 +6,16 @@ import type { Entry, Pages } from '../item.ts';
 import { Spool } from '../spool.ts';
 
 /** Beyond this size, the differences wait in a temporary file. */
-const heldBytesMax = 16 * 1024 * 1024;
+const spoolBytesMax = 16 * 1024 * 1024;
 
 type Share = { readonly lost: number; readonly of: number };
 type Step = { readonly units: readonly Keyed[] } | { readonly extra: readonly Entry[] };
 
 /** Holds the differences back until the whole source is read. Keeps their order, in which a deletion may free a unique value. */
-export class HeldDifferences {
+export class SpooledDifferences {
   /** A blob counts as one entry. */
   extraCount = 0;
-  readonly #steps = new Spool<Step>('the differences', heldBytesMax);
+  readonly #steps = new Spool<Step>('the differences', spoolBytesMax);
 
   async addExtra(extra: readonly Entry[]): Promise<void> {
     this.extraCount += extra.filter(({ key }) => !isBlobPart(key)).length;

@@ -20,7 +20,7 @@ const scansMax = 3;
 /** What a message is, apart from its due time and retries. These change when a consumer fails to handle the message. */
 type Content = Pick<Message, 'topic' | 'payload' | 'orderingKey' | 'keysIfUndelivered'>;
 
-type Held = {
+type TargetMessage = {
   readonly topic: string;
   readonly id: string;
   readonly hash: bigint;
@@ -39,16 +39,16 @@ export type MessageWriter = {
   readonly enqueue: (messages: readonly Message[]) => Promise<void>;
 };
 
-export class HeldMessages {
+export class TargetMessages {
   /** The sum of the hashes of the database's messages, as the pass changes them. */
   digest = 0n;
   /** Of the database before the pass, and of the source so far. A delayed message is not yet due. */
   readonly counts = { all: 0, delayed: 0, delayedInSource: 0 };
   readonly #database: Database;
   readonly #nowMs: number;
-  readonly #unmatched = new Set<Held>();
+  readonly #unmatched = new Set<TargetMessage>();
   /** By hash, due time and retries. The last of each list is matched first. */
-  readonly #candidates = new Map<string, Held[]>();
+  readonly #candidates = new Map<string, TargetMessage[]>();
   /** For each queue and ordering key, the position of the last match; infinite once a message was missing. */
   readonly #positions = new Map<string, number>();
   /** By hash. */
@@ -63,24 +63,23 @@ export class HeldMessages {
   }
 
   /** The caller must `close` the result. */
-  static async load(database: Database, nowMs: number): Promise<HeldMessages> {
+  static async load(database: Database, nowMs: number): Promise<TargetMessages> {
     const { queues } = database;
-    const messages = new HeldMessages(database, nowMs);
-    const ordered = new Set<Held[]>();
+    const messages = new TargetMessages(database, nowMs);
+    const ordered = new Set<TargetMessage[]>();
     for (const topic of new Set(['', ...(await queues.stats()).map((queue) => queue.topic)])) {
       for await (const page of queues.pages(topic)) {
         for (const { id, payload, orderingKey, dueMs, retries, tickMs } of page) {
           const keysIfUndelivered = retries?.keysIfUndelivered ?? [];
           const hash = hashOf({ topic, payload, orderingKey, keysIfUndelivered });
           const position = messages.#unmatched.size;
-          const held = { topic, id: hexOf(id), hash, position, isTick: tickMs !== undefined };
+          const target = { topic, id: hexOf(id), hash, position, isTick: tickMs !== undefined };
           const name = messages.#nameOf(hash, dueMs, retries?.backoffMs ?? []);
-          const equal = messages.#candidates.get(name) ?? [];
-          equal.push(held);
-          messages.#candidates.set(name, equal);
+          const equal = messages.#candidates.getOrInsertComputed(name, () => []);
+          equal.push(target);
           if (orderingKey !== undefined) ordered.add(equal);
-          messages.#unmatched.add(held);
-          if (!held.isTick) messages.digest += hash;
+          messages.#unmatched.add(target);
+          if (!target.isTick) messages.digest += hash;
           messages.counts.all += 1;
           if (dueMs > nowMs) messages.counts.delayed += 1;
         }
@@ -100,8 +99,8 @@ export class HeldMessages {
   async match(message: Message): Promise<boolean> {
     const hash = hashOf(message);
     if (message.dueMs > this.#nowMs) this.counts.delayedInSource += 1;
-    const held = this.#take(message, hash);
-    if (held !== undefined) return this.#unmatched.delete(held);
+    const target = this.#take(message, hash);
+    if (target !== undefined) return this.#unmatched.delete(target);
     this.#missingCounts.set(hash, (this.#missingCounts.get(hash) ?? 0) + 1);
     this.#page.push(message);
     this.#pageBytes += bytesOf(message) + messageOverheadBytes;
@@ -118,7 +117,7 @@ export class HeldMessages {
   /** Cancels first. In the other order, a pass that is killed would leave a moved message twice. */
   async write({ deletes, onCancel, enqueue }: MessageWriter): Promise<void> {
     const cancelled = deletes ? this.#unmatched : this.#findMoved();
-    for (const [topic, all] of Map.groupBy(cancelled, (held) => held.topic)) {
+    for (const [topic, all] of Map.groupBy(cancelled, (target) => target.topic)) {
       await this.#cancel(topic, new Set(all.map(({ id }) => id)), onCancel);
       for (const { hash, isTick } of all) if (!isTick) this.digest -= hash;
     }
@@ -139,18 +138,21 @@ export class HeldMessages {
   }
 
   /** A new message joins the end of its ordering key, so all that follow it in the source must be enqueued again. */
-  #take({ topic, orderingKey, dueMs, backoffMs }: Message, hash: bigint): Held | undefined {
+  #take(
+    { topic, orderingKey, dueMs, backoffMs }: Message,
+    hash: bigint,
+  ): TargetMessage | undefined {
     const equal = this.#candidates.get(this.#nameOf(hash, dueMs, backoffMs));
-    let held = equal?.pop();
-    if (orderingKey === undefined) return held;
+    let target = equal?.pop();
+    if (orderingKey === undefined) return target;
     const sequence = `${topic} ${orderingKey}`;
     const last = this.#positions.get(sequence) ?? -1;
-    while (held !== undefined && held.position < last) held = equal?.pop();
-    this.#positions.set(sequence, held?.position ?? Infinity);
-    return held;
+    while (target !== undefined && target.position < last) target = equal?.pop();
+    this.#positions.set(sequence, target?.position ?? Infinity);
+    return target;
   }
 
-  #findMoved(): readonly Held[] {
+  #findMoved(): readonly TargetMessage[] {
     const counts = new Map(this.#missingCounts);
     return [...this.#unmatched].filter(({ hash }) => {
       const count = counts.get(hash) ?? 0;

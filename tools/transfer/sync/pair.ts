@@ -1,4 +1,4 @@
-/** Walks through the source and the database together, in key order (M-3). */
+/** Walks through the source and the database together, in key order (F-3). */
 import { inlineChunkKeys } from '../../../api/model/index.ts';
 import { compareBytes } from '../../../base/byte-arrays.ts';
 import { isBlobPart } from '../blobs.ts';
@@ -7,7 +7,7 @@ import { describe, isUnder, type Entry, type Item, type Pages } from '../item.ts
 import { replacesChunks } from './blob-copy.ts';
 
 /**
- * Yields the source's items, and gives each entry the database's entry of that key as `held`. Calls `onExtra` with the
+ * Yields the source's items, and gives each entry the database's entry of that key as `target`. Calls `onExtra` with the
  * entries that only the database has, once the source has been read past them. The old chunks of a blob are not among
  * those entries, because the commit of the new header deletes them.
  */
@@ -17,7 +17,7 @@ export async function* pair(
   onExtra: (entries: readonly Entry[]) => Promise<void>,
 ): Pages {
   const targetPages = target[Symbol.asyncIterator]();
-  let held: readonly Entry[] = [];
+  let targets: readonly Entry[] = [];
   let at = 0;
   let extra: Entry[] = [];
   /** The keys of the blobs whose old chunks may still come. Each is under the one before. */
@@ -29,7 +29,7 @@ export async function* pair(
   const load = async (): Promise<boolean> => {
     if (extra.length > 0) await onExtra(extra);
     const next = await targetPages.next();
-    [held, at, extra] = [next.done === true ? [] : next.value, 0, []];
+    [targets, at, extra] = [next.done === true ? [] : next.value, 0, []];
     return next.done !== true;
   };
   let hasMore = true;
@@ -46,7 +46,7 @@ export async function* pair(
         previous = item;
         let match: Entry | undefined;
         while (match === undefined && hasMore) {
-          const entry = held[at];
+          const entry = targets[at];
           if (entry === undefined) {
             hasMore = await load();
             continue;
@@ -57,14 +57,14 @@ export async function* pair(
           if (order === 0) match = entry;
           else if (isExtra(entry)) extra.push(entry);
         }
-        paired.push(Object.assign(item, { held: match }));
+        paired.push(Object.assign(item, { target: match }));
         if (replacesChunks(item))
           blobs = [...blobs.filter((key) => isUnder(key, item.key)), item.key];
       }
       yield paired;
     }
     while (hasMore) {
-      extra = extra.concat(held.slice(at).filter(isExtra));
+      extra = extra.concat(targets.slice(at).filter(isExtra));
       hasMore = await load();
     }
   } finally {

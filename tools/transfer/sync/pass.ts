@@ -14,9 +14,9 @@ import type { Entry, Message, Pages, Source } from '../item.ts';
 import { sourceOf, type Account } from './account.ts';
 import { BlobCopy } from './blob-copy.ts';
 import { Changes } from './changes.ts';
-import { HeldDifferences, requireMostKept } from './deletions.ts';
+import { SpooledDifferences, requireMostKept } from './deletions.ts';
 import { readOuterPass, SyncLedger } from './ledger.ts';
-import { HeldMessages } from './messages.ts';
+import { TargetMessages } from './messages.ts';
 import type { SyncOptions } from './options.ts';
 import { pair } from './pair.ts';
 import { Renewals } from './renewals.ts';
@@ -71,7 +71,7 @@ class Pass {
   /** Undefined if the pass does not write. */
   #changes: Changes | undefined;
   /** Undefined if the pass leaves the queues alone. */
-  #messages: HeldMessages | undefined;
+  #messages: TargetMessages | undefined;
   #blob: BlobCopy | undefined;
   /** The expiries that the database has may come from other rules, or from other clients. */
   #redoesExpiries = false;
@@ -144,7 +144,7 @@ class Pass {
   /** Returns their digest. Even if the pass leaves the queues alone, a new message shows that the database is in use. */
   async #loadMessages(): Promise<bigint> {
     const { notes, clock } = this.#options;
-    const messages = await HeldMessages.load(this.#database, clock.wall());
+    const messages = await TargetMessages.load(this.#database, clock.wall());
     if (this.#source.hasNoQueues !== true) this.#messages = messages;
     else if (messages.counts.all > 0)
       notes.add(
@@ -223,18 +223,18 @@ class Pass {
     const queued = messages?.counts.all ?? 0;
     if (!deletes || this.#allowsMassDelete || surveyed.count + queued === 0)
       return compare(onExtra);
-    const held = new HeldDifferences();
+    const differences = new SpooledDifferences();
     const check = (): void => {
       const { isSourceEmpty } = this.#selection;
       const { all = 0, delayed = 0, delayedInSource = 0 } = messages?.counts ?? {};
       // The old application handles its due messages, so their absence shows no fault.
       const lost = isSourceEmpty ? all : Math.max(0, delayed - delayedInSource);
-      if (held.extraCount + lost > 0) this.#requireWholeSource();
-      const entries = { lost: held.extraCount, of: surveyed.count };
+      if (differences.extraCount + lost > 0) this.#requireWholeSource();
+      const entries = { lost: differences.extraCount, of: surveyed.count };
       requireMostKept(entries, { lost, of: isSourceEmpty ? all : delayed }, isSourceEmpty);
     };
-    return held.release(
-      compare(async (entries) => await held.addExtra(entries)),
+    return differences.release(
+      compare(async (entries) => await differences.addExtra(entries)),
       check,
       onExtra,
     );
@@ -260,26 +260,26 @@ class Pass {
   }
 
   #isEqual(entry: Entry & { readonly parts?: readonly Entry[] }): boolean {
-    const { held, value, parts } = entry;
-    if (held === undefined || held.value.encoding !== value.encoding) return false;
-    if (compareBytes(held.value.bytes, value.bytes) !== 0 || !this.#hasRightExpiry(entry))
+    const { target, value, parts } = entry;
+    if (target === undefined || target.value.encoding !== value.encoding) return false;
+    if (compareBytes(target.value.bytes, value.bytes) !== 0 || !this.#hasRightExpiry(entry))
       return false;
     return parts === undefined || parts.every((part) => this.#isEqual(part));
   }
 
   /** A lifetime that a rule has given begins again only if the source has written the entry again. */
   #hasRightExpiry(unit: Keyed): boolean {
-    const { key, expireAtMs, held } = unit;
+    const { key, expireAtMs, target } = unit;
     if (expireAtMs !== undefined || findRule(this.#options.expiries, key)?.ms === undefined)
-      return held?.expireAtMs === expireAtMs;
+      return target?.expireAtMs === expireAtMs;
     return (
-      held?.expireAtMs !== undefined && !this.#redoesExpiries && !this.#renewals.isRenewed(unit)
+      target?.expireAtMs !== undefined && !this.#redoesExpiries && !this.#renewals.isRenewed(unit)
     );
   }
 
   async #write(unit: Keyed, upload = 0): Promise<void> {
     const { expiries: rules, clock } = this.#options;
-    this.#found[unit.held ? 'changed' : 'missing'].add(unit);
+    this.#found[unit.target ? 'changed' : 'missing'].add(unit);
     await this.#changes?.put(unit, mutationsOf(unit, { upload, rules, nowMs: clock.wall() }));
   }
 
@@ -305,7 +305,7 @@ class Pass {
       if (deletes)
         await this.#changes?.add({
           mutations: [{ kind: 'delete', key: entry.key }],
-          held: [entry],
+          targets: [entry],
         });
     }
   }

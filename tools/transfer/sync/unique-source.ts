@@ -9,7 +9,7 @@ import { Spool } from '../spool.ts';
 import type { SyncOptions } from './options.ts';
 
 /** Beyond this size, the source waits in a temporary file. */
-const heldBytesMax = 16 * 1024 * 1024;
+const spoolBytesMax = 16 * 1024 * 1024;
 
 /** If there is a unique index, yields nothing until all pages are checked. The definitions must be known by the first item. */
 export async function* requireUnique(
@@ -19,7 +19,7 @@ export async function* requireUnique(
   { prefix, deletes, notes }: Pick<SyncOptions, 'prefix' | 'deletes' | 'notes'>,
 ): Pages {
   const indexes = await listIndexes(database.kv);
-  const held = new Spool<Item>('the source', heldBytesMax);
+  await using spool = new Spool<Item>('the source', spoolBytesMax);
   let unique: UniqueValues | undefined;
   let count = 0;
   try {
@@ -33,15 +33,14 @@ export async function* requireUnique(
       for (const item of page)
         if (item.kind === 'entry' && unique.covers(item.key) && !isBlobPart(item.key))
           unique.add(count++, item);
-      await held.add(page);
+      await spool.add(page);
     }
     // The source's keys may have taken the place of its index.
     if (unique?.isFor(findUnique(indexes, definitions.indexes)) === true)
       await unique.check({ notes, isDeleted: (key) => deletes && isUnder(prefix, key) });
     unique?.close();
-    yield* held.read();
+    yield* spool.read();
   } finally {
     unique?.close();
-    await held.close();
   }
 }

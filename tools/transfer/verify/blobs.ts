@@ -32,11 +32,11 @@ export class Blobs {
 
   /** Yields the entries without the parts of blobs. With `database`, the entries are that database's. */
   async *take(pages: Pages<Entry>, database?: Database): Pages<Entry> {
-    const isHeld = database !== undefined;
+    const isTarget = database !== undefined;
     const store = (header: Entry, digest: string | undefined): void => {
       // Without its content, a header is an ordinary value.
       const compared = digest ?? canonicalOf(header.value).toString('hex');
-      this.#insert.run(header.key, Number(isHeld), compared, header.expireAtMs ?? Infinity);
+      this.#insert.run(header.key, Number(isTarget), compared, header.expireAtMs ?? Infinity);
     };
     /** Each key is under the one before, so the length of a key bounds this. */
     const open: OpenBlob[] = [];
@@ -53,7 +53,7 @@ export class Blobs {
         closeBefore(entry);
         const blob = open.at(-1);
         if (blob && isNextPart(blob, entry)) {
-          if (!isReadableWith(blob, entry, isHeld)) blob.hash.update('unreadable');
+          if (!isReadableWith(blob, entry, isTarget)) blob.hash.update('unreadable');
           blob.hash.update(entry.value.bytes);
           blob.count += 1;
           blob.bytesLeft -= entry.value.bytes.length;
@@ -61,7 +61,7 @@ export class Blobs {
         }
         entries.push(entry);
         const { layout, bytes = 0 } = readHeader(entry.value) ?? {};
-        if (layout === 'inline' || (layout === 'exported' && !isHeld))
+        if (layout === 'inline' || (layout === 'exported' && !isTarget))
           open.push({
             header: entry,
             layout,
@@ -99,10 +99,10 @@ function isNextPart(
 }
 
 /** A client reads an inline blob only if one commit wrote all of it, and only until a part expires. */
-function isReadableWith({ header, layout }: OpenBlob, part: Entry, isHeld: boolean): boolean {
+function isReadableWith({ header, layout }: OpenBlob, part: Entry, isTarget: boolean): boolean {
   if (layout !== 'inline') return true;
   const [own, wanted] = [part.versionstamp, header.versionstamp];
-  const isTorn = isHeld && own && wanted && !asBuffer(own).equals(wanted);
+  const isTorn = isTarget && own && wanted && !asBuffer(own).equals(wanted);
   return isTorn !== true && part.expireAtMs === header.expireAtMs;
 }
 

@@ -20,7 +20,7 @@ export class Definitions {
   /** The source's, by `labelOf`. */
   readonly #wanted = new Map<string, Definition>();
   /** The indexes of both sides: the first part of their keys, by label. */
-  readonly #names = new Map<string, { readonly key: Uint8Array; readonly isHeld: boolean }>();
+  readonly #names = new Map<string, { readonly key: Uint8Array; readonly isInTarget: boolean }>();
 
   private constructor(
     database: Database,
@@ -34,7 +34,10 @@ export class Definitions {
     this.#indexes = indexes;
     // A list under an index's name has the index's keys.
     for (const { name } of prefix.length === 0 ? indexes : [])
-      this.#names.set(labelOf({ kind: 'index', name }), { key: encodeKey([name]), isHeld: true });
+      this.#names.set(labelOf({ kind: 'index', name }), {
+        key: encodeKey([name]),
+        isInTarget: true,
+      });
   }
 
   static async open(
@@ -53,20 +56,20 @@ export class Definitions {
     if (this.#wanted.set(label, definition).size > definitionsMax)
       throw invalidSource(`it has over ${definitionsMax} indexes and schedules`);
     if (definition.kind === 'index' && !this.#names.has(label))
-      this.#names.set(label, { key: encodeKey([definition.name]), isHeld: false });
+      this.#names.set(label, { key: encodeKey([definition.name]), isInTarget: false });
   }
 
   /** No database can have both an index and ordinary keys under its name. Returns false if the database has the index. */
   admits({ key }: Entry): boolean {
     for (const [label, name] of this.#names) {
       if (!isAtOrUnder(name.key, key)) continue;
-      if (!name.isHeld) this.#wanted.delete(label);
+      if (!name.isInTarget) this.#wanted.delete(label);
       this.#findings.notCompared.add(
-        name.isHeld
+        name.isInTarget
           ? `the source's keys under the name of ${label}, which maintains them`
           : `${label}, because the source has ordinary keys under that name`,
       );
-      return !name.isHeld;
+      return !name.isInTarget;
     }
     return true;
   }
@@ -82,20 +85,21 @@ export class Definitions {
         toScheduleDefinition,
       ),
     ];
-    const held = new Map(all.map((definition) => [labelOf(definition), definition]));
+    const targets = new Map(all.map((definition) => [labelOf(definition), definition]));
     for (const [label, wanted] of this.#wanted) {
-      const own = held.get(label);
-      held.delete(label);
+      const own = targets.get(label);
+      targets.delete(label);
       if (own === undefined) findings.add('missing', () => label);
       else if (!isSame(own, wanted)) findings.add('definition', () => label);
       else if (own.kind === 'index' && indexes.some((each) => isBuilding(each, own.name)))
         findings.add('unready', () => label);
     }
     // Most sources cannot have definitions, and a program creates its indexes in the copy.
-    if (this.#wanted.size > 0) for (const label of held.keys()) findings.add('extra', () => label);
-    else if (held.size > 0)
+    if (this.#wanted.size > 0)
+      for (const label of targets.keys()) findings.add('extra', () => label);
+    else if (targets.size > 0)
       findings.notCompared.add(
-        `the database's indexes and schedules, because the source has none: ${held.size}`,
+        `the database's indexes and schedules, because the source has none: ${targets.size}`,
       );
   }
 }

@@ -24,22 +24,22 @@ export async function compareEntries(
   context: Context,
 ): Promise<number> {
   await using wanted = new Cursor(inKeyOrder(source));
-  await using held = new Cursor(database);
+  await using target = new Cursor(database);
   let [count, expiredCount, nowMs] = [0, 0, 0];
   for (;;) {
-    if (wanted.needsPage || held.needsPage) {
+    if (wanted.needsPage || target.needsPage) {
       await wanted.load();
-      await held.load();
+      await target.load();
       // After the read, so that an entry that the read has missed by its expiry counts as expired.
       nowMs = context.now();
       context.onProgress(count);
     }
-    const [one, other] = [wanted.entry, held.entry];
+    const [one, other] = [wanted.entry, target.entry];
     if (one === undefined && other === undefined) break;
     const order = one && other ? Buffer.compare(one.key, other.key) : one ? -1 : 1;
     const [own, copy] = [
       order <= 0 ? wanted.take(nowMs) : undefined,
-      order >= 0 ? held.take(nowMs) : undefined,
+      order >= 0 ? target.take(nowMs) : undefined,
     ];
     if (own !== undefined) count += 1;
     else if (order <= 0) expiredCount += 1;
@@ -55,21 +55,21 @@ export async function compareEntries(
 
 function compare(
   wanted: Entry | undefined,
-  held: Entry | undefined,
+  target: Entry | undefined,
   nowMs: number,
   { expiries, findings }: Context,
 ): void {
   if (wanted === undefined) {
-    if (held !== undefined) findings.add('extra', () => describe(held));
+    if (target !== undefined) findings.add('extra', () => describe(target));
     return;
   }
   const name = (): string => describe({ key: wanted.key });
-  const problem = expiries.compare(wanted, held, nowMs);
-  if (held === undefined) return findings.add(problem ?? 'missing', name);
+  const problem = expiries.compare(wanted, target, nowMs);
+  if (target === undefined) return findings.add(problem ?? 'missing', name);
   if (problem !== undefined) findings.add(problem, name);
-  if (isEqualValue(wanted.value, held.value)) return;
+  if (isEqualValue(wanted.value, target.value)) return;
   // `Blobs` compares what two headers stand for.
-  if (!readHeader(wanted.value) || !readHeader(held.value)) findings.add('value', name);
+  if (!readHeader(wanted.value) || !readHeader(target.value)) findings.add('value', name);
 }
 
 /** Returns keys of the database, at which several parts of a remote source can be read at once. */

@@ -12,7 +12,7 @@ export type ExpiryOptions = {
   /** A rule without `ms` takes its times from a field, and the source's entries have those times already. */
   readonly expiries: readonly { readonly prefix: Uint8Array; readonly ms?: number | undefined }[];
   /** True if the source has written the entry again since the entry was copied. Undefined if nothing shows that. */
-  readonly isRenewed?: ((wanted: Entry, held: Entry) => boolean) | undefined;
+  readonly isRenewed?: ((wanted: Entry, target: Entry) => boolean) | undefined;
 };
 
 /** The source's entries to which a rule gives an expiry, and the range of their expiries in the database. */
@@ -40,13 +40,13 @@ export class Expiries {
     this.#findings = findings;
   }
 
-  /** `held` is the database's entry of the same key. */
-  compare(wanted: Entry, held: Entry | undefined, nowMs: number): Difference | undefined {
-    const [own, found] = [wanted.expireAtMs, held?.expireAtMs];
+  /** `target` is the database's entry of the same key. */
+  compare(wanted: Entry, target: Entry | undefined, nowMs: number): Difference | undefined {
+    const [own, found] = [wanted.expireAtMs, target?.expireAtMs];
     const rule = this.#rules.find(({ prefix }) => isAtOrUnder(prefix, wanted.key));
     const lifetimeMs = own === undefined ? rule?.ms : undefined;
     if (rule && (rule.ms === undefined ? own : lifetimeMs) !== undefined) add(rule.count, found);
-    if (held === undefined) {
+    if (target === undefined) {
       const beganMs = this.#imports[0]?.[2] ?? Infinity;
       return beganMs + (lifetimeMs ?? Infinity) <= nowMs ? 'expired' : undefined;
     }
@@ -54,13 +54,13 @@ export class Expiries {
       if (found === own) return undefined;
       return own === undefined ? 'unexplained' : 'expiry';
     }
-    if (found === undefined || !this.#mayBeWrittenAt(held, found - lifetimeMs, nowMs))
+    if (found === undefined || !this.#mayBeWrittenAt(target, found - lifetimeMs, nowMs))
       return 'expiry';
     if (this.#isRenewed === undefined)
       this.#findings.notCompared.add(
         'whether the source has renewed entries since their import, which only a pass from this source records',
       );
-    return this.#isRenewed?.(wanted, held) === true ? 'renewed' : undefined;
+    return this.#isRenewed?.(wanted, target) === true ? 'renewed' : undefined;
   }
 
   #mayBeWrittenAt({ versionstamp = new Uint8Array() }: Entry, ms: number, nowMs: number): boolean {
