@@ -44,7 +44,7 @@ async function awaitSafety(
   { client, output, clock, options }: Context,
 ): Promise<ExitCode> {
   const deadline = clock.monotonic() + waitMs;
-  let looksSafeSince: { readonly at: number; readonly commitIndex: number } | undefined;
+  let looksSafeSince: number | undefined;
   let noted: string | undefined;
   for (; ; await pause(clock, pollMs)) {
     const askedAt = clock.monotonic();
@@ -53,11 +53,11 @@ async function awaitSafety(
     // Nodes that are down may come back, but a wrong token stays wrong.
     if (!mayWait || (view.refusal ?? view.connectionError)) requireResponse(view, options);
     const name = nameOf(member, view);
-    const since = looksSafeSince ?? { at: askedAt, commitIndex: view.leader?.commitIndex ?? 0 };
-    const agoMs = askedAt - since.at;
+    const since = looksSafeSince ?? askedAt;
+    const agoMs = askedAt - since;
     const look = checkStop(view, name);
     looksSafeSince = look.isSafe ? since : undefined;
-    const verdict = look.isSafe ? checkStop(view, name, { ...since, agoMs }) : look;
+    const verdict = look.isSafe ? checkStop(view, name, agoMs) : look;
     const isProving = look.isSafe && agoMs < proofMsMax;
     if (verdict.isSafe || !(mayWait || isProving)) {
       const { isSafe: safe, reason } = verdict;

@@ -48,7 +48,7 @@ export type ClusterView = {
 
 /** Maximum rounds of querying the members that earlier responses listed. */
 const roundsMax = 3;
-/** Committed entries that a healthy voter may lack, where a release before 0.3.0 leaves the time of its lag unknown. */
+/** Committed entries that a healthy voter may lack, if the time of its lag is unknown. */
 export const lagEntriesMax = 1000;
 
 /** Queries every endpoint and every member that they list, in the group of the first that responds. Never throws. */

@@ -1,5 +1,6 @@
 /** What a view says about each member, and about the cluster as a whole. */
 import type { BackupStatus, MemberStatus, NodeWarning } from '../../api/index.ts';
+import { olderUpgradeAdvice, oldestClusterVersion } from '../../api/model/index.ts';
 import { formatSeconds } from '../../base/format.ts';
 import { isVoter } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
@@ -113,8 +114,22 @@ export function warningsOf({
   );
 }
 
+/** Names the members that a node of this release refuses as peers. A rolling upgrade to this release would cut them off. */
+export function describeOldMembers({ members }: ClusterView): string | undefined {
+  const old = members.flatMap(({ name, status }) =>
+    status && (status.maxClusterVersion ?? 0) < oldestClusterVersion
+      ? `${name} (${status.version})`
+      : [],
+  );
+  if (old.length === 0) return undefined;
+  return `these nodes do not support cluster version ${oldestClusterVersion}, which this release needs: ${old.join(', ')}`;
+}
+
 /** Names the members, or the group, that hold the cluster version below what the others support. */
-export function describeUpgrade({ leader, members }: ClusterView): readonly string[] {
+export function describeUpgrade(view: ClusterView): readonly string[] {
+  const { leader, members } = view;
+  const old = describeOldMembers(view);
+  if (old !== undefined) return [`${old}. ${olderUpgradeAdvice}`];
   if (leader === undefined) return [];
   const current = leader.clusterVersion ?? 1;
   const behind = members.filter(({ status }) => (status?.maxClusterVersion ?? 1) <= current);

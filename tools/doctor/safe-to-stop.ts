@@ -4,14 +4,11 @@ import type { ClusterView, MemberView } from './cluster-view.ts';
 
 export type StopVerdict = { readonly isSafe: boolean; readonly reason: string };
 
-/** A recent moment, and the leader's commit index then. */
-type Since = { readonly agoMs: number; readonly commitIndex: number };
-
 /**
- * Only voters that respond to the caller count. With `since`, a voter must also have synced a write and been current
- * after that moment, because a fault takes seconds to become an impairment.
+ * Only voters that respond to the caller count. With `agoMs`, a voter must also have synced a write and been current
+ * within that time, because a fault takes seconds to become an impairment.
  */
-export function checkStop(view: ClusterView, name: string, since?: Since): StopVerdict {
+export function checkStop(view: ClusterView, name: string, agoMs?: number): StopVerdict {
   const { leader, members } = view;
   if (leader === undefined) return { isSafe: false, reason: explainMissingLeader(view) };
   if (leader.membership?.isJoint === true) {
@@ -21,11 +18,11 @@ export function checkStop(view: ClusterView, name: string, since?: Since): StopV
   const others = voters.filter((voter) => voter.name !== name);
   if (others.length === voters.length) return { isSafe: true, reason: 'it does not vote' };
   const faults = others.flatMap((voter) => {
-    const fault = findFault(voter, since);
+    const fault = findFault(voter, agoMs);
     return fault === undefined ? [] : [`${voter.name}: ${fault}`];
   });
   const remains = (voter: MemberView): boolean =>
-    voter.name !== name && findFault(voter, since) === undefined;
+    voter.name !== name && findFault(voter, agoMs) === undefined;
   const count = `${others.length - faults.length} of ${voters.length} voters can commit without it`;
   const reason = faults.length === 0 ? count : `${count} (${faults.join('; ')})`;
   return countTolerated(members, remains) >= 0
@@ -35,18 +32,17 @@ export function checkStop(view: ClusterView, name: string, since?: Since): StopV
 
 function findFault(
   { status, impairment }: MemberView,
-  since: Since | undefined,
+  agoMs: number | undefined,
 ): string | undefined {
   if (status === undefined) return 'unreachable';
-  const { health, appliedIndex, diskRoom, divergence } = status;
-  // Releases before 0.3.0 report only these.
+  const { health, diskRoom, divergence } = status;
+  if (health === undefined) return 'too old to report its health';
   if (divergence.fence !== undefined) return 'diverged';
   if (diskRoom?.isLow === true) return 'disk nearly full';
-  const cause = health?.unready?.cause;
+  const cause = health.unready?.cause;
   // A node of a detached group votes and commits as usual.
   const fault = impairment ?? (cause === 'detached' ? undefined : cause);
-  if (fault !== undefined || since === undefined) return fault;
-  if (health === undefined) return appliedIndex < since.commitIndex ? 'catching up' : undefined;
-  if (health.disk.syncAgeMs > since.agoMs) return 'no write has been synced';
-  return (health.lagMs ?? Infinity) > since.agoMs ? 'catching up' : undefined;
+  if (fault !== undefined || agoMs === undefined) return fault;
+  if (health.disk.syncAgeMs > agoMs) return 'no write has been synced';
+  return (health.lagMs ?? Infinity) > agoMs ? 'catching up' : undefined;
 }

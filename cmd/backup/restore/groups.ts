@@ -1,5 +1,5 @@
 /** Where a restore of one database loads its data (Z-19). Everything but the move fails before anything is written. */
-import { featureVersions, versionFor } from '../../../api/model/index.ts';
+import { featureVersions, oldestClusterVersion, versionFor } from '../../../api/model/index.ts';
 import { UpgradeRequiredError } from '../../../api/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import type { ClusterClient } from '../../../client/core/index.ts';
@@ -47,6 +47,8 @@ export async function planLoad(
   const plan = await catalog.planRestore(needs).catch((error: unknown) => {
     throw isOutsideRegion(error) ? new UsageError(error.message) : error;
   });
+  if (plan.clusterVersion < oldestClusterVersion)
+    throw new UpgradeRequiredError(oldestClusterVersion, plan.clusterVersion);
   return await limitToEndpoint(context, plan);
 }
 

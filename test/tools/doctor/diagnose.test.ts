@@ -8,7 +8,7 @@ import { asLogIndex } from '../../../base/brand.ts';
 import { shellWord } from '../../../base/format.ts';
 import { findOpenPorts } from '../../../cmd/serve/node-warnings.ts';
 import { findOutdatedAddresses } from '../../../cmd/serve/address-warning.ts';
-import { diagnose, lagOf, viewCluster } from '../../../tools/doctor/index.ts';
+import { describeUpgrade, diagnose, lagOf, viewCluster } from '../../../tools/doctor/index.ts';
 import { idOf, sampleStatus } from '../../cmd/node-status.ts';
 import { backup, dayMs, hourMs, nowMs, point, SampleCluster } from './sample-cluster.ts';
 
@@ -176,12 +176,12 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
   ],
   [
     'a held version',
-    cluster().set('all', { clusterVersion: 1 }).set('n3', { maxClusterVersion: 1 }),
+    cluster().set('all', { clusterVersion: 6 }).set('n3', { maxClusterVersion: 6 }),
     'warning UPGRADE_UNFINISHED',
   ],
   [
     'a group that waits for the version of g1',
-    cluster().set('all', { clusterVersion: 1, group: 'g2' }),
+    cluster().set('all', { clusterVersion: 6, group: 'g2' }),
     'warning UPGRADE_UNFINISHED',
   ],
   [
@@ -308,7 +308,6 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     'warning EMPTY_REGION',
     'warning EMPTY_REGION',
   ],
-  ['release 0.1.0', cluster().set('all', released), 'warning NO_RECENT_BACKUP'],
   ['no node', cluster(1).hide('n1'), 'critical NO_RESPONSE'],
 ];
 
@@ -385,6 +384,21 @@ test('an endpoint of another cluster is a finding', async () => {
   const { findings } = diagnose(await viewCluster({ status }, [...endpoints, 'other:4513']));
   expect(findings).toMatchObject([{ code: 'WRONG_CLUSTER', runbook: 'rejected-nodes' }]);
 });
+
+test.each([undefined, 5])(
+  'a node that supports only cluster version %s is named, with both ways to upgrade',
+  async (maxClusterVersion) => {
+    const sample = cluster().set('n2', { version: '0.5.0', maxClusterVersion });
+    expect((await examine(sample)).findings).toMatchObject([
+      {
+        code: 'UPGRADE_UNFINISHED',
+        problem: expect.stringMatching(/: n2 \(0.5.0\)$/),
+        remedy: expect.stringMatching(/stop all nodes.*0\.6\.0/),
+      },
+    ]);
+    expect(describeUpgrade(await viewOf(sample)).join()).toMatch(/n2 \(0.5.0\).*stop all nodes/);
+  },
+);
 
 test('what silent or older nodes, or a missing leader, leave open is named', async () => {
   expect(await examine(cluster())).toEqual({ findings: [], unexamined: [] });

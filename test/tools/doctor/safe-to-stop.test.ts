@@ -22,7 +22,6 @@ async function run({ client, endpoints }: SampleCluster, args: string, after20s?
 }
 
 const cluster = (size?: number) => new SampleCluster(size);
-const older = () => cluster().set('all', { health: undefined });
 const joint = { index: asLogIndex(9), isCommitted: true, isJoint: true, transferTarget: undefined };
 
 test.each([
@@ -32,9 +31,7 @@ test.each([
   ['one of five is down', cluster(5).kill('n3'), 0],
   ['another disk is slow', cluster().set('n3', { health: withDisk({ state: 'slow' }) }), 0],
   ['it is a replica', cluster(4).place('us us* us us').kill('n3'), 0],
-  ['the nodes are older', older(), 0],
-  ['an older node is cut off', older().setMember('n3', { silentMs: 9000 }), 4],
-  ['an older node applies nothing', older().set('n3', { appliedIndex: asLogIndex(99) }), 4],
+  ['another is too old to report its health', cluster().set('n3', { health: undefined }), 4],
   ['there are two voters', cluster(2), 4],
   ['another does not respond', cluster().hide('n3'), 4],
   ['another disk is stalled', cluster().set('n3', { health: stalled }), 4],

@@ -59,8 +59,6 @@ export class SampleCluster {
         role: name === 'n1' ? 'leader' : 'follower',
         uptimeMs: dayMs,
         diskRoom: { freeBytes: 2 ** 30, isLow: false },
-        clusterVersion: 2,
-        maxClusterVersion: 2,
         members,
         backup,
         health: healthy,

@@ -49,14 +49,13 @@ function checkSaved(view: ClusterView): readonly Finding[] {
     ageMs === Infinity
       ? 'no node that responds has served kvorum backup save since it started'
       : `the last kvorum backup save was ${formatAge(ageMs)} ago`;
-  const isUpgraded = nodes.some(({ status }) => (status.clusterVersion ?? 1) > 1);
   return [
     {
       code: 'NO_RECENT_BACKUP',
       severity: 'warning',
       nodes: [],
       problem: `continuous backup is off, and ${saved}`,
-      remedy: `${isUpgraded ? 'Turn' : 'Upgrade every node, then turn'} continuous backup on.`,
+      remedy: 'Turn continuous backup on.',
       command: 'kvorum backup start s3://BUCKET/PREFIX',
       runbook: 'no-recent-backup',
     },

@@ -1,12 +1,13 @@
 /** The checks of each node that responds: its state, disk, clock and version. */
 import { describeSnapshot } from '../../../api/index.ts';
 import type { NodeStatus } from '../../../api/index.ts';
+import { olderUpgradeAdvice } from '../../../api/model/index.ts';
 import { formatBytes, formatSeconds } from '../../../base/format.ts';
 import { isVoter, lagEntriesMax } from '../cluster-view.ts';
 import type { ClusterView, MemberView } from '../cluster-view.ts';
 import type { Finding } from '../finding.ts';
 import { formatAge, namesOf } from '../format.ts';
-import { describeUpgrade, hasDiverged, hasSlowDisk, lagOf } from '../health.ts';
+import { describeOldMembers, describeUpgrade, hasDiverged, hasSlowDisk, lagOf } from '../health.ts';
 
 /** A fifth of the default election timeout. */
 const fsyncP99MsMax = 100;
@@ -206,6 +207,18 @@ export function checkVersions(view: ClusterView): readonly Finding[] {
   const nodes = responding(view);
   const versions = [...new Set(nodes.map(({ status }) => status.version))];
   const common = { severity: 'warning', runbook: 'mixed-versions' } as const;
+  const old = describeOldMembers(view);
+  if (old !== undefined)
+    return [
+      {
+        ...common,
+        code: 'UPGRADE_UNFINISHED',
+        nodes: [],
+        problem: old,
+        remedy: `${olderUpgradeAdvice}.`,
+        command: 'kvorum help upgrade',
+      },
+    ];
   if (versions.length > 1) {
     const running = (version: string): readonly MemberView[] =>
       nodes.filter(({ status }) => status.version === version);

@@ -53,7 +53,7 @@ export async function* writeCsv(
   }
   const cells = new CellWriter(separator);
   const survey = new Survey();
-  const scratch = new Scratch(tmpdir());
+  using scratch = new Scratch(tmpdir());
   const format = (rows: string[][], bom: boolean): Buffer =>
     Buffer.from(
       stringify(rows, {
@@ -64,44 +64,39 @@ export async function* writeCsv(
         quoted_match: [new RegExp(`[${separators.join('')}\r\n]`)],
       }),
     );
-  try {
-    for await (const page of pages) {
-      let lines = '';
-      for (const item of page) {
-        if (item.kind === 'message')
-          notes.add('queued messages were left out: CSV has only entries');
-        else if (item.kind !== 'entry')
-          notes.add(`the ${item.kind} ${item.name} was left out: CSV has only entries`);
-        else lines += `${JSON.stringify(survey.add(toRow(item, survey, cells)))}\n`;
-      }
-      await appendFile(scratch.path, lines);
+  for await (const page of pages) {
+    let lines = '';
+    for (const item of page) {
+      if (item.kind === 'message') notes.add('queued messages were left out: CSV has only entries');
+      else if (item.kind !== 'entry')
+        notes.add(`the ${item.kind} ${item.name} was left out: CSV has only entries`);
+      else lines += `${JSON.stringify(survey.add(toRow(item, survey, cells)))}\n`;
     }
-    if (survey.rows >= sheetRowsMax)
+    await appendFile(scratch.path, lines);
+  }
+  if (survey.rows >= sheetRowsMax)
+    notes.add(
+      `a spreadsheet opens only the first ${sheetRowsMax} rows; do not save the file there`,
+    );
+  const columns = survey.columns();
+  // Without the byte order mark, Excel does not read UTF-8.
+  yield format([columns.map((column) => protect(formatColumn(column)))], true);
+  const toCells = (line: string): string[] => {
+    const row: unknown = JSON.parse(line);
+    invariant(Array.isArray(row), 'the temporary file has rows');
+    const fields = new Map<string, unknown>(row);
+    const texts = columns.map((column) => cells.format(fields.get(column.name), column));
+    if (texts.some((text) => text.length > cellCharactersMax))
       notes.add(
-        `a spreadsheet opens only the first ${sheetRowsMax} rows; do not save the file there`,
+        `Excel cuts cells of more than ${cellCharactersMax} characters; do not save the file there`,
       );
-    const columns = survey.columns();
-    // Without the byte order mark, Excel does not read UTF-8.
-    yield format([columns.map((column) => protect(formatColumn(column)))], true);
-    const toCells = (line: string): string[] => {
-      const row: unknown = JSON.parse(line);
-      invariant(Array.isArray(row), 'the temporary file has rows');
-      const fields = new Map<string, unknown>(row);
-      const texts = columns.map((column) => cells.format(fields.get(column.name), column));
-      if (texts.some((text) => text.length > cellCharactersMax))
-        notes.add(
-          `Excel cuts cells of more than ${cellCharactersMax} characters; do not save the file there`,
-        );
-      return texts;
-    };
-    let rest = '';
-    for await (const chunk of createReadStream(scratch.path, 'utf8')) {
-      const lines = `${rest}${String(chunk)}`.split('\n');
-      rest = lines.pop() ?? '';
-      if (lines.length > 0) yield format(lines.map(toCells), false);
-    }
-  } finally {
-    scratch.remove();
+    return texts;
+  };
+  let rest = '';
+  for await (const chunk of createReadStream(scratch.path, 'utf8')) {
+    const lines = `${rest}${String(chunk)}`.split('\n');
+    rest = lines.pop() ?? '';
+    if (lines.length > 0) yield format(lines.map(toCells), false);
   }
 }
 

@@ -121,6 +121,11 @@ test.each([
   expect((await restore(repository, ...args)).error).toContain(text);
 });
 
+test('a cluster that is too old is refused before the backup is read', async () => {
+  client.statuses.set(addressOf('n2'), sampleStatus('n2', { clusterId, clusterVersion: 5 }));
+  expect((await restore(repository, '--as', 'copy')).error).toContain('version 6');
+});
+
 test('--replace says how to finish if only its last step fails', async () => {
   await store([4], []);
   vi.spyOn(client, 'replaceDatabase').mockRejectedValue(new Error('no leader'));
