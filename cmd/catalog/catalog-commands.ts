@@ -10,7 +10,7 @@ import {
   tokenCreateHelp,
   tokenHelp,
 } from '../help.ts';
-import { parseRegion } from '../config/cluster-settings.ts';
+import { parseRegion } from '../config/settings.ts';
 import { moveCommand } from '../group/group-commands.ts';
 import { readGroupOption } from '../group/group-option.ts';
 import { valueOf } from '../input/parsed.ts';

@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { regionsMax } from '../../base/region.ts';
 import type { Run } from '../common/context.ts';
-import { parseRegion } from '../config/cluster-settings.ts';
+import { parseRegion } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseBoolean } from '../input/choice.ts';
 import { parseList, valueOf } from '../input/parsed.ts';

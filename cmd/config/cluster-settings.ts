@@ -1,14 +1,12 @@
 /** The settings that place a node in its cluster: its name, region and addresses, and whether it bootstraps or joins. */
 import { groupNameRule, isGroupName } from '../../api/index.ts';
-import { parseRegionName, regionNameRule } from '../../base/region.ts';
 import { formatAddress, isWildcardHost, parseAddress, parseHost } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
-import { parseBoolean } from '../input/choice.ts';
 import { parseList } from '../input/parsed.ts';
 import type { Parsed } from '../input/parsed.ts';
 import { byDefault } from './config-sources.ts';
 import type { SettingReader } from './config-sources.ts';
-import { defaultPorts } from './settings.ts';
+import { defaultPorts, readSwitch } from './settings.ts';
 
 /** How a new node joins an existing cluster. */
 export type JoinConfig = {
@@ -106,7 +104,7 @@ export function readJoin(
   isReplica: boolean,
 ): JoinConfig | undefined {
   const members = reader.read('join', parsePeers);
-  const learner = reader.read('learner', parseBoolean, byDefault('false')) ?? false;
+  const learner = readSwitch(reader, 'learner');
   const replaces = reader.read('replace', parseMember);
   if (!reader.has('join')) {
     if (learner) reader.report('learner: requires join');
@@ -164,11 +162,6 @@ export function parseName(text: string): Parsed<string> {
 }
 
 /** Also reads a zone. */
-export function parseRegion(text: string): Parsed<string> {
-  const value = parseRegionName(text);
-  return value === undefined ? { problem: `"${text}" is not ${regionNameRule}` } : { value };
-}
-
 function parseMember(text: string): Parsed<string> {
   const name = parseName(text);
   return 'value' in name ? name : { problem: `"${text}" is not the name or id of a member` };

@@ -34,7 +34,7 @@ type Volume = { readonly mountPoint: string; readonly dataDirectory: string };
 /** Throws `BootstrapError` if `require-volume` is not met. A read replica has nothing to lose. */
 export function requireVolume(config: Config, { mounted }: Mounts): void {
   const { dataDirectory } = config;
-  if (config.requiresVolume !== true || config.join?.isReplica === true) return;
+  if (!config.requiresVolume || config.join?.isReplica === true) return;
   if (mountPointOf(dataDirectory, mounted) !== '/') return;
   throw new BootstrapError(
     `no volume is mounted at ${dataDirectory}, and require-volume is set, as it is in the image: a container's own ` +
@@ -46,7 +46,7 @@ export function requireVolume(config: Config, { mounted }: Mounts): void {
 /** Returns `NodeSettings.bootstrapBan`. Rejects with `IoError` if the file of the setting cannot be opened. */
 export async function findBootstrapBan(config: Config, deps: Deps): Promise<string | undefined> {
   const { disk, mounts } = deps;
-  if (config.mayBootstrap === false) return 'start it with --bootstrap true';
+  if (!config.mayBootstrap) return 'start it with --bootstrap true';
   const given = config.bootstrapMarker;
   if (given !== undefined && (await readUnlessUnreadable(disk, given)) !== undefined)
     return `delete ${given}, and restart it`;
@@ -102,7 +102,7 @@ async function removeUnusedMarkers(directory: string, { disk, mounts }: Deps): P
 function defaultMarkerOf(config: Config, { environment }: Deps): string | undefined {
   const isUnneeded =
     config.bootstrapMarker !== undefined ||
-    config.requiresVolume === true ||
+    config.requiresVolume ||
     config.join?.isReplica === true;
   if (isUnneeded || environment === undefined) return undefined;
   const state = [

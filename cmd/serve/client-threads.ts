@@ -20,7 +20,7 @@ type Deps = {
 const resourceLimits = { maxYoungGenerationSizeMb: 16 };
 
 export function startClientThreads(
-  { clientThreads: count = 0 }: NodeConfig,
+  { clientThreads: count }: NodeConfig,
   { gate: { connectionsMax }, opened, ...deps }: Deps,
 ): ClientThreads | undefined {
   if (count === 0) return undefined;

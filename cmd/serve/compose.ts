@@ -293,7 +293,7 @@ async function openClientPorts(
     activeMs,
   });
   opened.add(load.stop);
-  const thread = new ThreadWatch(config.clientThreads ?? 0, { clock, activeMs, readCpuTimes });
+  const thread = new ThreadWatch(config.clientThreads, { clock, activeMs, readCpuTimes });
   opened.add(thread.stop);
   const onBug = (error: unknown): void => {
     if (!isUnderRepair(error)) deps.onFatal(error);

@@ -61,7 +61,7 @@ export class DamageRepairs {
         name: config.name,
         damage,
         mayRestore,
-        autoHeal: config.autoHeal === true,
+        autoHeal: config.autoHeal,
         copies: this.#copies,
       };
       const deps = { ...this.#deps, callPeer };

@@ -149,7 +149,7 @@ class Run {
 
   #isHealable(error: unknown): error is CorruptionError {
     const { repairs, isSalvaged } = this.#deps;
-    const heals = this.#config.autoHeal === true && repairs !== undefined && !isSalvaged;
+    const heals = this.#config.autoHeal && repairs !== undefined && !isSalvaged;
     if (error instanceof DamagedLogError) return repairs !== undefined && !isSalvaged;
     return isStateDamage(error) || (heals && needsNewIdentity(error));
   }

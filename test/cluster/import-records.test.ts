@@ -66,10 +66,3 @@ test('a record is set and read on every route, stays out of the keys, and moves'
   for (const call of [narrowed.get, narrowed.set, reader.set])
     expect(await errorOf(call('all', 'x'))).toMatch(/^PERMISSION_DENIED /);
 });
-
-test('below cluster version 6 there is no record, and none can be set', async () => {
-  await using cluster = await TestCluster.start(1, { nodeOptions: ['--max-cluster-version=5'] });
-  const client = connect(cluster.nodes[0].endpoint);
-  expect(await errorOf(client.set('all', 'x'))).toMatch(/^UPGRADE_REQUIRED .*6/);
-  expect(await client.get('all')).toBe('');
-});

@@ -1,7 +1,7 @@
 /** Exports what is intact on a node that is being salvaged, and names the rest. */
 import type { ScrubStatus } from '../../api/index.ts';
 import { KvorumCallError } from '../../client/core/index.ts';
-import { kindOf, recordKinds, type ByKind } from '../../storage/kv/records/index.ts';
+import { recordKinds, type ByKind } from '../../storage/kv/records/index.ts';
 import { readDatabase } from './database.ts';
 import type { Database } from './database.ts';
 import { asBuffer, describe } from './item.ts';

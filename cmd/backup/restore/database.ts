@@ -6,6 +6,7 @@ import { ignoreFailure } from '../../../base/errors.ts';
 import { longCountOf } from '../../../base/format.ts';
 import {
   canContinue,
+  chooseQuota,
   chooseSource,
   findDatabase,
   hasLimit,
@@ -235,21 +236,22 @@ async function load(
   }
 }
 
-/** Returns the quota to set. A database that is replaced while it is served keeps a quota of its own, like its tokens. */
+/** Returns the quota to set. */
 async function findQuota(
   { client, io }: BackupContext,
   saved: Quota,
   served: Replaced | undefined,
 ): Promise<Quota | undefined> {
   if (!hasLimit(saved)) return undefined;
-  if (served === undefined) return saved;
-  const databases = await client.catalog.databasesFrom(served.name, { withUsage: true });
-  const present = databases.find(({ id }) => id === served.id)?.quota;
-  if (present !== undefined) return hasLimit(present) ? undefined : saved;
-  io.writeError(
-    `warning: the group of ${served.name} reports no quota, so this quota is not restored: ${JSON.stringify(saved)}\n`,
-  );
-  return undefined;
+  const databases =
+    served && (await client.catalog.databasesFrom(served.name, { withUsage: true }));
+  const present = served && { quota: databases?.find(({ id }) => id === served.id)?.quota };
+  const choice = chooseQuota(saved, present);
+  if (choice === 'unknown')
+    io.writeError(
+      `warning: the database's group reports no quota, so this quota is not restored: ${JSON.stringify(saved)}\n`,
+    );
+  return choice === 'set' ? saved : undefined;
 }
 
 async function setQuota(

@@ -8,6 +8,7 @@ import type { NodeConfig, ResolvedConfig } from '../../../cmd/config/config.ts';
 import { requiresToken } from '../../../cmd/serve/node-access.ts';
 import { planChange } from '../../../raft/core/membership/membership-change.ts';
 import { latestClusterVersion } from '../../../api/model/index.ts';
+import { defaultSettings } from '../../../node/index.ts';
 import { idOf, memberOf } from '../../support/raft/core-cluster.ts';
 
 type Flags = Readonly<Record<string, string>>;
@@ -85,6 +86,15 @@ test('a read replica needs only an address to join', () => {
   expect(problems({ replica: 'true', join: 'h', replace: 'n2' })).toEqual([
     'replica and replace: a read replica cannot replace a voter',
   ]);
+});
+
+test('a node without a configuration has the defaults of a server', () => {
+  expect(valid({})).toMatchObject(defaultSettings);
+});
+
+test('max-cluster-version takes no version at which a node could not serve', () => {
+  expect(valid({ 'max-cluster-version': '6' }).maxClusterVersion).toBe(6);
+  expect(problems({ 'max-cluster-version': '5' })).toHaveLength(1);
 });
 
 test('every setting has an origin', () => {

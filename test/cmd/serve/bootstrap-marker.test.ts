@@ -26,7 +26,7 @@ async function start(
   { data = join(volume, 'data'), declared = [] as string[], isMember = false } = {},
 ): Promise<string | undefined> {
   mkdirSync(data, { recursive: true });
-  const config = { dataDirectory: data, join: undefined };
+  const config = { dataDirectory: data, join: undefined, mayBootstrap: true };
   const deps = {
     disk: new NodeDisk(),
     logger: captureLog().logger,

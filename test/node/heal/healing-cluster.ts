@@ -11,6 +11,7 @@ import {
   needsNewIdentity,
   OpenResources,
   startNode,
+  defaultSettings,
 } from '../../../node/index.ts';
 import type { NodeParts, NodeSettings } from '../../../node/index.ts';
 import { peerMethods } from '../../../rpc/index.ts';
@@ -163,9 +164,9 @@ export class HealingCluster {
         replaces: undefined,
         ...role,
       },
+      ...defaultSettings,
       electionTimeoutMs: 1000,
       heartbeatMs: 100,
-      clockSkewMsMax: 10_000,
       compactAfterEntries: 1000,
       changeLogBytesMax: 0,
       changeLogAgeMsMax: 0,

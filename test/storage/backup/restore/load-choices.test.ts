@@ -51,11 +51,9 @@ test.each([
     { clusterId: 'other' },
     100 + 1024 * hourMs + later,
   ],
-  ['a cluster without offsets', {}, { clusterId: 'other', clusterVersion: 2 }, undefined],
 ])('the floor of a restore into %s', (_, backup, { group = 'g1', ...changes }, floor) => {
   const cluster = {
     clusterId: 'own',
-    clusterVersion: latestClusterVersion,
     commitIndex: 100,
     ...changes,
   };
@@ -83,12 +81,11 @@ test.each([
 const [limited, unlimited] = [{ bytes: 5 }, { bytes: 0 }];
 
 test.each([
-  [limited, undefined, latestClusterVersion, 'set'],
-  [limited, undefined, 2, 'unsupported'],
-  [unlimited, undefined, 2, 'leave'],
-  [limited, { quota: unlimited }, latestClusterVersion, 'set'],
-  [limited, { quota: { bytes: 9 } }, latestClusterVersion, 'leave'],
-  [limited, { quota: undefined }, latestClusterVersion, 'unsupported'],
-])('the quota %j over %j in cluster version %i', (saved, served, clusterVersion, choice) => {
-  expect(chooseQuota(saved, served, { clusterVersion })).toBe(choice);
+  [limited, undefined, 'set'],
+  [unlimited, undefined, 'leave'],
+  [limited, { quota: unlimited }, 'set'],
+  [limited, { quota: { bytes: 9 } }, 'leave'],
+  [limited, { quota: undefined }, 'unknown'],
+])('the quota %j over %j', (saved, served, choice) => {
+  expect(chooseQuota(saved, served)).toBe(choice);
 });
