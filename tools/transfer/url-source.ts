@@ -19,17 +19,8 @@ export async function openUrl(url: URL, options: UrlOptions): Promise<Source> {
   const connected = openKvConnect(url, options, server);
   // Kvorum's own calls use no proxy. A firewall that drops them would only delay the command.
   if (await server.isForeignBehindProxy()) return connected;
-  const find = async (): ReturnType<typeof findRoute> => {
-    const found = await findRoute({ urls: [url], named: [], token, timeoutMs }, clock);
-    if (found.kind !== 'silent' || found.isTooOld !== true) return found;
-    // Through KV Connect, a copy would have the headers of blobs without their content.
-    connected.close();
-    throw new TransferError(
-      'INVALID_SOURCE',
-      found.reason,
-      "or import a file from that release's kvorum export",
-    );
-  };
+  const find = (): ReturnType<typeof findRoute> =>
+    findRoute({ urls: [url], named: [], token, timeoutMs }, clock);
   let route = await find();
   if (route.kind === 'silent' || (route.kind === 'other' && (route.status ?? 200) !== 200)) {
     // A proxy's status does not say whether the server is a Kvorum. Through KV Connect, a copy would lack expiries and queues.

@@ -15,7 +15,7 @@ test('a Kvorum that is too old is refused, and not read through KV Connect', asy
   await expect(
     openUrl(url, { ...options, timeoutMs: 1, waitMsMax: 0, clock: new SystemClock() }),
   ).rejects.toMatchObject({
-    code: 'INVALID_SOURCE',
+    code: 'UPGRADE_REQUIRED',
     message: expect.stringContaining('before 0.6.0'),
   });
 });
