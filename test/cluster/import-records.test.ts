@@ -5,7 +5,6 @@ import { encodeKey } from '../../api/model/index.ts';
 import { SystemClock } from '../../base/system.ts';
 import { openKv } from '../../client/index.ts';
 import { KvorumClient } from '../../client/transport/client.ts';
-import { TestCluster } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { hashOf } from '../support/rpc/catalog-fixture.ts';
 

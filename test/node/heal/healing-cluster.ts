@@ -64,7 +64,7 @@ export class HealingNode {
       if (error instanceof SimulatedCrash) return;
       this.kill();
       this.failure = error;
-      if (this.settings.autoHeal === true && needsNewIdentity(error) && damage === undefined)
+      if (this.settings.autoHeal && needsNewIdentity(error) && damage === undefined)
         this.start(error);
     };
     this.#run(damage, onFatal).catch(onFatal);

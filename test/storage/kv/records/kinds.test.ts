@@ -306,7 +306,8 @@ async function checkExport(): Promise<void> {
     const notes = new Set<string>();
     const losses = { notes: [], ranges: [], slots: [{ database: 'shop', slot: neighbour.slot }] };
     noteLosses({ lostKeys: [Buffer.from(key, 'latin1')], losses }, undefined, notes);
-    return [...notes].some((note) => note.startsWith('lost to damage in database shop: '));
+    // A blob's owner is not exported, but its loss has a note too.
+    return [...notes].some((note) => /^lost to damage in database shop: (?!any blobs)/.test(note));
   });
   expect(noted).toEqual(except(store, 'b c e i j l m p s t u w'));
 }

@@ -185,8 +185,7 @@ test('imports a spreadsheet with the fields that its errors name, and exports it
 test('a read-only token is offered no change', async () => {
   const { page, button } = await open('/data?key=a', async (store) => {
     await store.set(['a'], v8(1));
-    vi.spyOn(store.kv, 'call').mockResolvedValue({});
-    vi.spyOn(store.kv, 'atomic').mockRejectedValue(callError('PERMISSION_DENIED'));
+    vi.spyOn(store.kv, 'call').mockResolvedValue({ isReadOnly: true, indexes: [] });
   });
   await page.getByText('Read-only token').waitFor();
   await page.getByLabel('Select a', { exact: true }).check();

@@ -139,9 +139,10 @@ test('an election is one event, and what a node does at its start is none', asyn
   const { clock, nodes, look, lookAfter } = await open();
   await look();
   const wallTimeMs = clock.wall();
+  const audit = { action: 'token.load', outcome: 'done', code: '', fields: [] };
   for (const [at, status] of [newLeader(), sampleStatus('n3')].entries()) {
     const events = [
-      { timeMs: wallTimeMs, kind: 'admin', message: 'token.load done', actor: 'this node' },
+      { timeMs: wallTimeMs, kind: 'admin', message: 'token.load done', actor: 'this node', audit },
       { timeMs: wallTimeMs + 20 - at, kind: 'election', message: 'n2 leads in term 4' },
     ];
     const details = { wallTimeMs, events, totals: undefined, certificates: [] };
@@ -155,8 +156,12 @@ test('an election is one event, and what a node does at its start is none', asyn
 test('what a node does to heal is shown, as a sentence', async () => {
   const { clock, nodes, look } = await open();
   const wallTimeMs = clock.wall();
-  const message = 'member.swap done: dead="n3" spare="n4" reason="silent"';
-  const events = [{ timeMs: wallTimeMs, kind: 'admin', message, actor: 'this node' }];
+  const fields = [
+    { name: 'dead', json: '"n3"' },
+    { name: 'spare', json: '"n4"' },
+  ];
+  const audit = { action: 'member.swap', outcome: 'done', code: '', fields };
+  const events = [{ timeMs: wallTimeMs, kind: 'admin', message: '', actor: 'this node', audit }];
   const details = { wallTimeMs, events, totals: undefined, certificates: [] };
   nodes.set('n2', sampleStatus('n2', { details: { ...details, backupSavedAtMs: undefined } }));
   expect(messagesOf(await look())).toEqual([
