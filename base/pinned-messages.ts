@@ -131,15 +131,6 @@ export function describeAudit({ action, outcome, code, fields }: Audit): string 
   return `${action} ${outcome}${code && ` (${code})`}${words && `:${words}`}`;
 }
 
-export function parseAudit(message: string): Audit {
-  const [head = '', action = '', outcome = '', code = ''] =
-    /^(\w+\.\w+) (done|refused|failed|unknown)(?: \((\w+)\))?:?/.exec(message) ?? [];
-  // A value is JSON, so it has spaces only within strings.
-  const matches = message.slice(head.length).matchAll(/ (\w+)=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/gy);
-  const fields = [...matches].map(([, name = '', json = '']) => ({ name, json }));
-  return { action, outcome, code, fields };
-}
-
 // Output for operators, which Kvorum's own tools read as an operator would.
 
 /** The IPC message that interrupts a command as Ctrl-C does, also on Windows. scripts/game.mjs sends it too. */

@@ -12,6 +12,7 @@ export { openMemoryNode } from './embedded/memory.ts';
 export { startNode } from './node.ts';
 export type { NodeParts } from './node.ts';
 export { OpenResources } from './open-resources.ts';
+export { defaultSettings } from './default-settings.ts';
 export type { Admission, NodeObserver, NodeSettings, RaftTransport } from './ports.ts';
 export {
   openEngines,

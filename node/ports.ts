@@ -63,7 +63,7 @@ export type NodeSettings = {
   /** If set, the node takes part in no bootstrap. The text tells the operator how to lift the ban. */
   readonly bootstrapBan?: string | undefined;
   /** A node that starts after its removal ends with a `BootstrapError`, once the leader has confirmed the removal. */
-  readonly exitsIfRemoved?: boolean | undefined;
+  readonly exitsIfRemoved: boolean;
   /** Its cluster asks the first group, at these peer addresses, to become a group of this name. */
   readonly joinsAsGroup?:
     | { readonly name: string; readonly peerAddresses: readonly string[] }
@@ -73,15 +73,15 @@ export type NodeSettings = {
   readonly heartbeatMs: number;
   /** The node does not lead while its wall clock is further than this from the median of the voters' clocks. */
   readonly clockSkewMsMax: number;
-  /** As the leader, the node removes a read replica that is silent for this long. The default is a minute. */
-  readonly replicaTimeoutMs?: number;
+  /** As the leader, the node removes a read replica that is silent for this long. */
+  readonly replicaTimeoutMs: number;
   /**
    * See docs/operations/self-healing.md. A diverged node then ends with a `CorruptionError`, for `repairState`, and a
    * rolled-back one with an `UnrepairableError`, for `giveUpDirectory`.
    */
-  readonly autoHeal?: boolean | undefined;
-  /** With `autoHeal`, as the leader: a spare replaces a voter that is dead for this long. The default is 5 minutes. */
-  readonly replaceDeadAfterMs?: number | undefined;
+  readonly autoHeal: boolean;
+  /** With `autoHeal`, as the leader: a spare replaces a voter that is dead for this long. */
+  readonly replaceDeadAfterMs: number;
   /** The log is compacted after this many entries, and keeps a fifth of them. */
   readonly compactAfterEntries: number;
   /** See base/memory-budget.ts. */

@@ -26,10 +26,6 @@ export class IndexCalls {
     return (await this.#client.call(indexMethods.ListIndexes, request)).indexes;
   }
 
-  listIfSupported(filter?: wire.IListIndexesRequest): Promise<readonly IndexInfo[]> {
-    return this.list(filter);
-  }
-
   /** Rejects with INDEX_CONFLICT if the build fails, and with INDEX_NOT_FOUND if the index is dropped. */
   async untilReady(name: string, onProgress?: (index: IndexInfo) => void): Promise<IndexInfo> {
     for (;;) {

@@ -68,5 +68,4 @@ export type { NoRoute, Route } from '../transport/url-route.ts';
 export { watchKeys } from './streams/watch.ts';
 export { isWebEndpoint } from '../transport/web-connection.ts';
 export { ContinuousBackupClient } from './admin/continuous-backup-client.ts';
-export { isUnknownMethod } from './call-failures.ts';
 export { Connection } from './connection.ts';

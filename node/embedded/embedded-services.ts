@@ -11,7 +11,7 @@ import { embeddedGuard } from '../../service/index.ts';
 import { NodeEndedError } from '../../api/index.ts';
 import type { ClientConnection } from '../../net/index.ts';
 import { isStateDamage } from '../../storage/index.ts';
-import { latestClusterVersion } from '../../api/model/index.ts';
+import { defaultSettings } from '../default-settings.ts';
 import { startNode, type NodeParts } from '../node.ts';
 import type { NodePorts, NodeSettings } from '../ports.ts';
 
@@ -22,18 +22,11 @@ import type { NodePorts, NodeSettings } from '../ports.ts';
 export const self = { name: 'n1', grpcAddress: '127.0.0.1:4513', peerAddress: '127.0.0.1:4514' };
 
 const settings: NodeSettings = {
+  ...defaultSettings,
   ...self,
   version: 'embedded',
   isEmbedded: true,
   admission: { kind: 'bootstrap', initialCluster: new Map([[self.name, self.peerAddress]]) },
-  // The timing does not matter to a sole voter: it is elected at once and stays leader.
-  electionTimeoutMs: 500,
-  heartbeatMs: 50,
-  clockSkewMsMax: 10_000,
-  compactAfterEntries: 100_000,
-  changeLogBytesMax: 256 * 1024 * 1024,
-  maxClusterVersion: latestClusterVersion,
-  changeLogAgeMsMax: 24 * 60 * 60 * 1000,
 };
 
 const damageAdvice =

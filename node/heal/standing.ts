@@ -111,7 +111,7 @@ export class Standing {
     if (!isRemoved && !isRefusedAs(end, 'ROLLED_BACK')) return;
     const membership = this.#cluster.membership();
     if (isRemoved) this.onRemoved();
-    if (isRemoved || this.#settings.autoHeal !== true) return;
+    if (isRemoved || !this.#settings.autoHeal) return;
     // The only voter would go on committing without messages.
     if (this.hasVote && otherVoters(membership, dataDir.identity.nodeId).length === 0)
       this.#verdict = 'rolledBack';
@@ -154,7 +154,7 @@ export class Standing {
     if (address === undefined) return;
     this.#askCount += 1;
     const { abstains: hasAbstained, isRemoved: wasRemoved } = this;
-    const caller = wasRemoved && autoHeal === true ? { ...self, name, peerAddress } : self;
+    const caller = wasRemoved && autoHeal ? { ...self, name, peerAddress } : self;
     const response = await askLeader(address, caller, { clock, callPeer: dialer.callPeer });
     this.#askedAt = clock.monotonic();
     if (response === undefined) return;
@@ -168,7 +168,7 @@ export class Standing {
   /** A removed node goes on asking only if the response can change what it does. */
   get #isSettled(): boolean {
     const { autoHeal, exitsIfRemoved } = this.#settings;
-    const mayAct = (autoHeal === true || exitsIfRemoved === true) && !this.#wasCurrent;
+    const mayAct = (autoHeal || exitsIfRemoved) && !this.#wasCurrent;
     return this.#isRemoved && (!mayAct || this.#verdict === 'removed');
   }
 }

@@ -43,8 +43,8 @@ export function startHealing(
   if (ports.listen === undefined || !parts.runs('healing')) return undefined;
   startCheck(async () => await standing.askIfInDoubt({ clusterId, nodeId }, node), ports);
   startCheck(stopIfRemoved(ports, parts), ports);
-  if (settings.exitsIfRemoved === true) startCheck(failIfRemoved(ports, parts), ports);
-  if (settings.autoHeal !== true) return undefined;
+  if (settings.exitsIfRemoved) startCheck(failIfRemoved(ports, parts), ports);
+  if (!settings.autoHeal) return undefined;
   const healer = new MemberHealer(settings, { ...parts, node: parts.heldNode, clock });
   healer.onAnnounced(nodeId, settings.peerAddress);
   startCheck(async () => await healer.replaceDead(), ports);

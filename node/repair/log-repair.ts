@@ -22,7 +22,7 @@ export class LogRepair {
   #log: DamagedLog | undefined;
 
   constructor({ autoHeal }: Pick<NodeSettings, 'autoHeal'>, ports: NodePorts) {
-    this.#waitMsMax = autoHeal === true ? Infinity : leaderlessMsMax;
+    this.#waitMsMax = autoHeal ? Infinity : leaderlessMsMax;
     this.#ports = ports;
   }
 

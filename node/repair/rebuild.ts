@@ -28,7 +28,7 @@ type RebuildDeps = {
 export function followRebuild(
   damaged: readonly string[],
   deps: RebuildDeps,
-  { autoHeal = false }: Pick<NodeSettings, 'autoHeal'> = {},
+  { autoHeal }: Pick<NodeSettings, 'autoHeal'>,
 ): () => Promise<void> {
   const { node, disk, clock, logger } = deps;
   let leaderSeenAt = clock.monotonic();

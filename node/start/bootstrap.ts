@@ -61,7 +61,7 @@ export async function enterCluster(
   }
   if (clusterId !== undefined) return settings;
 
-  const heals = settings.autoHeal === true && admission.kind !== 'replica';
+  const heals = settings.autoHeal && admission.kind !== 'replica';
   const found = { caller: () => service?.callerAddress, isAdopted: () => adopted !== undefined };
   if (heals && (await rejoin(settings, { ...ports, signal }, found))) return settings;
   if (admission.kind !== 'bootstrap') {

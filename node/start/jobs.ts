@@ -72,7 +72,7 @@ export function startJobs(
   });
   late.health.set(health);
   const damageCare = startDamageCare(ports, core);
-  if (settings.autoHeal === true && runs('healing')) watchRoomForSnapshots(ports, core);
+  if (settings.autoHeal && runs('healing')) watchRoomForSnapshots(ports, core);
   const groups = startGroups(settings, writerPorts, { ...core, backup }, usage, () =>
     versions.wake(),
   );

@@ -11,13 +11,12 @@ import { findSwap } from './healing.ts';
 import { nameOf } from './member-names.ts';
 import { changeFailure } from './membership-errors.ts';
 
-const defaultDeadAfterMs = 5 * 60_000;
 /** Attempts to verify and record an address, for each handshake that announces it. */
 const attemptsMax = 10;
 
 type Options = {
   readonly electionTimeoutMs: number;
-  readonly replaceDeadAfterMs?: number | undefined;
+  readonly replaceDeadAfterMs: number;
 };
 
 type Deps = {
@@ -54,8 +53,7 @@ export class MemberHealer {
   /** Call regularly; calls must not overlap. */
   async replaceDead(): Promise<void> {
     const { node, clock } = this.#deps;
-    const { electionTimeoutMs, replaceDeadAfterMs: deadAfterMs = defaultDeadAfterMs } =
-      this.#options;
+    const { electionTimeoutMs, replaceDeadAfterMs: deadAfterMs } = this.#options;
     const status = node.status();
     const now = clock.monotonic();
     const before = status.term === this.#term ? this.#knownSince : undefined;

@@ -12,7 +12,6 @@ import type { AuditLog } from './audit-log.ts';
 import { canCommitWithout } from './healing.ts';
 import { isRival, nameOf } from './member-names.ts';
 
-const defaultReplicaTimeoutMs = 60_000;
 const checkMs = 500;
 
 type Reason = 'left' | 'silent' | 'displaced';
@@ -22,7 +21,7 @@ export type ReplicaKeeperOptions = {
   readonly clusterId: ClusterId;
   readonly electionTimeoutMs: number;
   /** A replica that is silent for this long is removed. */
-  readonly replicaTimeoutMs: number | undefined;
+  readonly replicaTimeoutMs: number;
 };
 
 export type ReplicaKeeperDeps = {
@@ -147,7 +146,7 @@ export class ReplicaKeeper {
     for (const [id, reason] of this.#due) {
       if (reason === 'silent' || !replicas.includes(id)) this.#due.delete(id);
     }
-    const { replicaTimeoutMs = defaultReplicaTimeoutMs } = this.#options;
+    const { replicaTimeoutMs } = this.#options;
     for (const [id, count] of this.#silentChecks) {
       if (count * checkMs > replicaTimeoutMs) this.#due.set(id, 'silent');
     }

@@ -153,8 +153,6 @@ export const listers: Readonly<Record<string, () => Iterable<string> | AsyncIter
 
   chart: () =>
     listSchema('values', JSON.parse(read('deploy/helm/kvorum/values.schema.json')) as object),
-
-  page: () => filesIn('docs', '.md'),
 };
 
 function* listProto(item: protobuf.ReflectionObject): Iterable<string> {

@@ -125,7 +125,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
     'base',
     'api/model',
   ],
-  'tools/doctor': ['net', 'api', 'base'],
+  'tools/doctor': ['net', 'api/model', 'api', 'base'],
   'tools/launcher': [],
   'tools/console': ['tools/console/server'],
   'tools/console/ui': ['tools/console/server'],

@@ -15,7 +15,6 @@ const laterEntriesMax = 2 ** 32;
 /** What a node of the running cluster reports. */
 export type ClusterPosition = {
   readonly clusterId?: string | undefined;
-  readonly clusterVersion?: number | undefined;
   readonly commitIndex: number;
 };
 
@@ -26,13 +25,13 @@ type Destination = {
   readonly clock: Pick<Clock, 'wall'>;
 };
 
-/** Returns undefined if the copy stays in the log that it comes from, or if the cluster is too old for a floor. */
+/** Returns undefined if the copy stays in the log that it comes from. */
 export function chooseFloor(
   state: RestoredState,
   database: number,
   into: Destination,
 ): number | undefined {
-  if (!hasOffsets(into.cluster) || staysInLog(state, database, into)) return undefined;
+  if (staysInLog(state, database, into)) return undefined;
   return stampOf(state, database) + jumpedSince(state, into.clock) + laterEntriesMax;
 }
 
@@ -44,10 +43,6 @@ export function isFloorValid(
   if (stored === undefined) return floor === undefined;
   const stamp = machine.lastApplied + machine.catalog.slots.offsetOf(database);
   return stored >= (floor ?? Infinity) || stored >= stamp + laterEntriesMax / 2;
-}
-
-export function hasOffsets(cluster: ClusterPosition | undefined): boolean {
-  return (cluster?.clusterVersion ?? 1) >= featureVersions.versionstampOffsets;
 }
 
 /** Returns the restored point as the database's clients know it, which differs from the group's log by an offset. */

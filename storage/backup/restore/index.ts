@@ -3,16 +3,9 @@
  * `load-choices.ts` and `floor.ts` decide how one database of it enters a cluster, and `load-database.ts` sends that database.
  */
 export { loadDatabase, LoadLostError, type LoadSource } from './load-database.ts';
-export {
-  canContinue,
-  chooseQuota,
-  chooseSource,
-  findDatabase,
-  hasLimit,
-  loadingGroupOf,
-} from './load-choices.ts';
+export { canContinue, chooseQuota, chooseSource, findDatabase, hasLimit } from './load-choices.ts';
 export type { BegunLoad } from './load-choices.ts';
-export { hasOffsets, versionstampOf } from './floor.ts';
+export { versionstampOf } from './floor.ts';
 export { covers, findSpans, isBeyondLog, oneForEachGroup } from './folders.ts';
 export type { Folder, Span } from './folders.ts';
 export { findRecentEnd, planGoal } from './plan.ts';

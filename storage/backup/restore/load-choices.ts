@@ -1,5 +1,5 @@
 /** Decides what a restore of one database loads, and whether an interrupted load continues. Nothing here calls the cluster. */
-import { featureVersions, type Quota } from '../../../api/model/index.ts';
+import type { Quota } from '../../../api/model/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { defaultDatabaseName, hasAllResults } from '../../index.ts';
 import { BackupError } from '../errors.ts';
@@ -7,8 +7,8 @@ import { chooseFloor, isFloorValid, type ClusterPosition } from './floor.ts';
 import type { LoadMark, LoadSource } from './load-database.ts';
 import type { RestoredState } from './replay.ts';
 
-/** Where the cluster wants the data (Z-19). Unless `isDirect`, the data passes through the first group. */
-type Plan = { readonly group: string; readonly isDirect: boolean; readonly clusterVersion: number };
+/** Where the cluster wants the data (Z-19). */
+type Plan = { readonly group: string };
 
 /** What an interrupted command has recorded of its load. */
 export type BegunLoad = LoadMark & {
@@ -31,10 +31,6 @@ export function findDatabase({ machine, header }: RestoredState, name: string): 
   );
 }
 
-export function loadingGroupOf({ isDirect, group }: Plan): string {
-  return isDirect ? group : 'g1';
-}
-
 export function chooseSource(
   state: RestoredState,
   database: number,
@@ -49,11 +45,9 @@ export function chooseSource(
   return {
     machine,
     database,
-    floor: chooseFloor(state, database, { cluster, clock, group: loadingGroupOf(plan) }),
-    withResults:
-      plan.clusterVersion >= featureVersions.resultSpaces &&
-      hasAllResults(machine, header.database !== undefined),
-    batchesBlobs: plan.clusterVersion >= featureVersions.wholeBlobs,
+    floor: chooseFloor(state, database, { cluster, clock, group: plan.group }),
+    withResults: hasAllResults(machine, header.database !== undefined),
+    batchesBlobs: true,
   };
 }
 
@@ -72,15 +66,14 @@ export function hasLimit(quota: Quota): boolean {
 
 /**
  * Decides whether to set the backup's quota. A database that is replaced while it is served keeps a quota of its own,
- * like its tokens. `served.quota` is undefined if the cluster reports none.
+ * like its tokens. `served.quota` is undefined if the database's group does not respond.
  */
 export function chooseQuota(
   saved: Quota,
   served: { readonly quota: Quota | undefined } | undefined,
-  { clusterVersion }: Pick<Plan, 'clusterVersion'>,
-): 'set' | 'leave' | 'unsupported' {
+): 'set' | 'leave' | 'unknown' {
   if (!hasLimit(saved)) return 'leave';
-  if (served === undefined) return clusterVersion >= featureVersions.usage ? 'set' : 'unsupported';
-  if (served.quota === undefined) return 'unsupported';
+  if (served === undefined) return 'set';
+  if (served.quota === undefined) return 'unknown';
   return hasLimit(served.quota) ? 'leave' : 'set';
 }

@@ -203,8 +203,8 @@ export const groupMutants: readonly SimMutant[] = [
   {
     rule: 'N-10: a database that is restored into another log gets no floor',
     file: 'storage/backup/restore/floor',
-    find: `|| staysInLog(state, database, into)`,
-    replace: `|| true`,
+    find: `if (staysInLog(state, database, into))`,
+    replace: `if (true)`,
     ...inRecoveries,
     foundAs: 'floor',
   },

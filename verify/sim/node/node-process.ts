@@ -6,7 +6,7 @@ import { asLogIndex, asMonotonicMs } from '../../../base/brand.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Random } from '../../../base/random.ts';
-import { DataDirectory, OpenResources, startNode } from '../../../node/index.ts';
+import { DataDirectory, defaultSettings, OpenResources, startNode } from '../../../node/index.ts';
 import type {
   Admission,
   NodeObserver,
@@ -405,6 +405,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     ...options.stateMachine,
   };
   return {
+    ...defaultSettings,
     name: deps.namesake.name,
     version: 'simulated',
     peerAddress: deps.peerAddress,
@@ -412,7 +413,7 @@ function settingsOf(options: NodeProcessOptions, deps: NodeProcessDeps): NodeSet
     region: deps.region,
     admission: deps.admission,
     autoHeal: options.replaceDeadAfterMs !== undefined,
-    replaceDeadAfterMs: options.replaceDeadAfterMs,
+    replaceDeadAfterMs: options.replaceDeadAfterMs ?? defaultSettings.replaceDeadAfterMs,
     ...(options.replicaTimeoutMs !== undefined && { replicaTimeoutMs: options.replicaTimeoutMs }),
     electionTimeoutMs: core.electionTimeoutMs,
     heartbeatMs: core.heartbeatMs,

@@ -78,7 +78,6 @@ function sourceOf({ sites, world }: StepContext, { source, state, plan }: Job): 
   const { clusterId, latest } = sites.first;
   const cluster = latest && {
     clusterId,
-    clusterVersion: latest.state.clusterVersion,
     commitIndex: latest.index,
   };
   const clock = clientClock(world.cluster.scheduler);
