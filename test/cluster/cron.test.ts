@@ -3,7 +3,6 @@ import { cronWith } from '../../client/deno-kv/cron.ts';
 import { openKv, type Kv } from '../../client/index.ts';
 import { TestCluster, waitFor } from '../support/cluster/cluster-process.ts';
 import { runKvorum } from '../support/cluster/command.ts';
-import { loadReleasedBuild } from '../support/cluster/released-build.ts';
 import { ManualClock } from '../support/manual-clock.ts';
 
 /** Deno's expressions have no seconds, and a test cannot wait for minutes. */
@@ -111,16 +110,4 @@ test('a read-only token cannot start a job', async () => {
   const open = () => openKv({ endpoints: [endpoint], token });
   const job = cronWith({ open, env: () => undefined })('job', {}, () => undefined);
   await expect(job).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
-});
-
-test('a node of 0.5.0 refuses an ordered schedule', { timeout: 600_000 }, async () => {
-  const { program } = await loadReleasedBuild('0.5.0');
-  await using cluster = await TestCluster.prepare(1);
-  cluster.nodes[0].start([], { program });
-  await using kv = await openKv({ endpoints: [(await cluster.waitForLeader()).endpoint] });
-  await expect(kv.schedule('job', '@daily', null, { orderingKey: 'run' })).rejects.toMatchObject({
-    code: 'UPGRADE_REQUIRED',
-    message: expect.stringContaining('cannot give a schedule an ordering key'),
-  });
-  expect(await kv.schedules()).toEqual([]);
 });

@@ -85,7 +85,7 @@ test('a writer that is killed during its upload changes nothing', async () => {
   expect(await kv.count({ prefix: ['file'] })).toBe(0);
 });
 
-test('the clients of all releases share a small blob, which goes away with its key', async () => {
+test('the clients of both releases share a small blob, which goes away with its key', async () => {
   const bytes = Buffer.alloc(700_000, 'blob');
   for (const [version, client] of await loadReleasedClients()) {
     const key = ['released', version];

@@ -97,9 +97,7 @@ test('no call fails, and each write is applied once, across moves and outages of
   const read = async () =>
     (await today.getMany(keys)).map(({ value }) => Number(value?.valueOf() ?? 0));
   const messages = new Set<unknown>();
-  const consuming = (released['0.2.0'] ?? today).listenQueue(
-    (message) => void messages.add(message),
-  );
+  const consuming = released['0.6.0'].listenQueue((message) => void messages.add(message));
   const counting = Promise.all([
     countInJson(),
     inDeno(`await (${String(count)})(kv, 'deno')`),

@@ -66,7 +66,7 @@ test('the node is live, not ready, and refuses every protocol as not applied', a
   }
 });
 
-test('the clients of every release go on to the next endpoint', async () => {
+test('the clients of both releases go on to the next endpoint', async () => {
   for (const client of [{ openKv }, ...(await loadReleasedClients()).values()]) {
     const kv = await client.openKv({
       endpoints: [waiting.endpoint, serving.endpoint],

@@ -21,7 +21,7 @@ const [oldSecret, newSecret] = ['old'.padEnd(43, 'x'), 'new'.padEnd(43, 'x')];
 
 let releasedProgram: string;
 beforeAll(async () => {
-  releasedProgram = (await loadReleasedBuild('0.1.0')).program;
+  releasedProgram = (await loadReleasedBuild('0.6.0')).program;
 }, 600_000);
 
 type Settings = Readonly<Record<string, string | boolean>>;

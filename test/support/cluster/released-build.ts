@@ -1,4 +1,4 @@
-/** The releases, built from git history with their own packages, for tests of upgrades and of old clients. */
+/** The releases, built from git history with their own packages, for tests of upgrades and for the recording of fixtures. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -42,12 +42,9 @@ export async function loadReleasedBuild(
   };
 }
 
-/** The clients of all releases by version. */
+/** The clients of the supported releases, by version. */
 export async function loadReleasedClients(): Promise<ReadonlyMap<string, typeof Client>> {
-  const clients = new Map<string, typeof Client>();
-  for (const version of Object.keys(releaseCommits))
-    clients.set(version, (await loadReleasedBuild(version as keyof typeof releaseCommits)).client);
-  return clients;
+  return new Map([['0.6.0', (await loadReleasedBuild('0.6.0')).client]]);
 }
 
 function build(commit: string, folder: string): void {
