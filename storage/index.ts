@@ -143,7 +143,8 @@ export { shiftDeadlines } from './kv/load/shift-deadlines.ts';
 export { findLoadProblem } from './kv/load/load-checks.ts';
 export { decodeLoadAction } from './kv/load/load-codec.ts';
 export { findLoadShortage, measureDatabase } from './kv/load/load-space.ts';
-export { featuresToLoad } from './kv/load/load-version.ts';
+export { oldVersions } from './kv/model/old-versions.ts';
+export { versionToLoad } from './kv/load/load-version.ts';
 export {
   countOverdue,
   findQueuedJobs,
@@ -212,7 +213,6 @@ export {
 } from './kv/commands/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
 export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
-export { hasDenoForms } from './kv/schedule/deno-forms.ts';
 export { emptyHold, isHeldBack, readHold, type Hold } from './kv/queue/hold-record.ts';
 export { encodeSchedule, readSchedules, type StoredSchedule } from './kv/queue/schedule-record.ts';
 export type { EncodedList, ListLimit } from './kv/read/list-cache.ts';

@@ -110,6 +110,12 @@ const table: readonly {
     reason: 'no place in kvOrder',
   },
   {
+    name: 'only storage knows the old cluster versions',
+    rule: rules.oldVersionsOutsideStorage,
+    bad: sample({ 'service/a.ts': 'const hasUsage = version >= oldVersions.usage;' }),
+    reason: 'only storage/ may know',
+  },
+  {
     name: 'every cited rule is defined',
     rule: rules.undefinedRules,
     bad: sample({ 'docs/internals/rules.md': '- **E-1** A rule.', 'a.ts': '// (E-1), (E-2)' }),

@@ -4,7 +4,6 @@ import { classOf, isA, toObject } from '../../base/realms.ts';
 import type { ICreateIndexRequest } from '../../protos/gen/index.ts';
 import { indexDepthMax, indexLeadingPartsMax } from './index-limits.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
-import type { Features } from './version.ts';
 
 export type IndexCondition = {
   readonly field: string;
@@ -31,11 +30,6 @@ const canonicalNumbers: Readonly<Record<string, string>> = {
 
 export function isSelective({ depth, leadingParts, where = [] }: IndexSelection): boolean {
   return depth !== undefined || leadingParts !== undefined || where.length > 0;
-}
-
-export function featuresOfIndex(index: IndexSelection): Features {
-  const hasLeading = index.leadingParts !== undefined;
-  return ['indexes', isSelective(index) && 'selectiveIndexes', hasLeading && 'leadingParts'];
 }
 
 /** Returns a copy in canonical form, without the properties that select nothing. */

@@ -4,7 +4,6 @@ import type { PublicSigningKey } from './catalog.ts';
 import { hasRules, canonicalRules, validateRules, type ClaimRules } from './claim-rules.ts';
 import { findUnsafeClaims, trustedClaimsMax } from './issuer-guard.ts';
 import { decodeKey, encodeKey, type KeyPart } from './key-codec.ts';
-import type { Features } from './version.ts';
 
 /** For each database. Apply enforces this limit, so changing it needs a new cluster version. */
 export const issuersMax = 4;
@@ -108,11 +107,6 @@ function validateClaims(
 export function bytesOfKeys(keys: Issuer['keys']): number {
   const texts = keys.map(({ id, algorithm, publicKey }) => id + algorithm + publicKey);
   return new TextEncoder().encode(texts.join('')).length + 10 * keys.length;
-}
-
-export function featuresOfIssuer({ keys, rules }: Pick<Issuer, 'keys' | 'rules'>): Features {
-  const isLarge = bytesOfKeys(keys) > issuerKeyBytesMax / issuersMax;
-  return ['issuers', rules !== undefined && 'claimRules', isLarge && 'largeKeySets'];
 }
 
 /** An attacker who alters the response can sign in as any user. */

@@ -5,7 +5,6 @@
  * Apply is a pure function of state and entry (N-1): no clock, randomness or configuration. It uses "log time", the
  * highest leader timestamp applied so far (N-2). Checkpoint timing affects what is durable, never what is visible.
  */
-import { featureVersions } from '../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -65,6 +64,7 @@ import { jumpForTerm } from './apply-jumps.ts';
 import { Prefetcher } from './prefetch/prefetcher.ts';
 import { loadStoredState } from './stored-state.ts';
 import type { StoredState, StoredStateDeps, StoredStateOptions } from './stored-state.ts';
+import { oldVersions } from './model/old-versions.ts';
 
 export type AppliedStateOptions = StoredStateOptions & {
   /** Approximate size limit of each read cache: the row cache, and one list cache per encoding. */
@@ -202,7 +202,7 @@ export class AppliedState {
 
   /** True if the cluster version requires format 5. The engine switches at the next checkpoint. */
   get hasFormat5(): boolean {
-    return this.clusterVersion >= featureVersions.stateFormat5;
+    return this.clusterVersion >= oldVersions.stateFormat5;
   }
 
   /** Starts a block checksum check of the engine's current tables. */
@@ -231,7 +231,7 @@ export class AppliedState {
     // Execute. Until the phase Store, reads see the records from before the entry.
     const now = laterOf(stampedAt, this.#applied.now);
     const writes = this.#writes;
-    const hasStubs = this.clusterVersion >= featureVersions.valueStubs;
+    const hasStubs = this.clusterVersion >= oldVersions.valueStubs;
     writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
     const indexes = this.executor.indexes.set;
     if (!this.#counts.isEmpty && !indexes.isEmpty) this.executor.storedPointers = new Map();
@@ -456,7 +456,7 @@ export class AppliedState {
   }
 
   get storesSizes(): boolean {
-    return this.clusterVersion >= featureVersions.storedSizes && !this.#toleratesDamage;
+    return this.clusterVersion >= oldVersions.storedSizes && !this.#toleratesDamage;
   }
 
   /** Drops the frozen memtable once its checkpoint is durable. */

@@ -1,10 +1,11 @@
 /** Applies the jumps of versionstamps (N-10); jumps.ts has their sizes. */
-import { featureVersions, importedIndexMax } from '../../api/model/index.ts';
+import { importedIndexMax } from '../../api/model/index.ts';
 import { joinWrites, noWrites, type Writes } from './effects.ts';
 import type { Executor } from './executor.ts';
 import { catchUp, floorAbove, floorOfClock, jump, lostEntriesMax, noJumps } from './jumps.ts';
 import type { AtomicCommand, ClockReading } from './model/command.ts';
 import type { ApplyPosition } from './session/sessions.ts';
+import { oldVersions } from './model/old-versions.ts';
 
 type State = Pick<Executor, 'catalog' | 'version'>;
 
@@ -12,7 +13,7 @@ type State = Pick<Executor, 'catalog' | 'version'>;
 const sharedJumpMs = 1000;
 
 export function hasJumps({ version }: State): boolean {
-  return version.current >= featureVersions.versionstampJumps;
+  return version.current >= oldVersions.versionstampJumps;
 }
 
 /** A group's first jump counts the time from `sinceMs`, which must not depend on when a copy is put back. */

@@ -44,6 +44,7 @@ import type { ApplyPosition } from './session/sessions.ts';
 import { Sessions } from './session/sessions.ts';
 import type { UsageLedger } from './usage/ledger.ts';
 import { findKeyRefusal, findResultsOverflow } from './results/allowance.ts';
+import { oldVersions } from './model/old-versions.ts';
 
 /** What is loaded from the engine on open. */
 export type ExecutorState = {
@@ -172,11 +173,11 @@ export class Executor {
   }
 
   get hasFullQuotas(): boolean {
-    return this.version.current >= featureVersions.fullQuotas;
+    return this.version.current >= oldVersions.fullQuotas;
   }
 
   get hasResultSpaces(): boolean {
-    return this.version.current >= featureVersions.resultSpaces;
+    return this.version.current >= oldVersions.resultSpaces;
   }
 
   /** Returns the position with the index that the database's versionstamps carry (Z-6). */
@@ -207,12 +208,12 @@ export class Executor {
   #commit(command: AtomicCommand, at: ApplyPosition): AtomicOutcome {
     if (command.after !== undefined && !isInOrder(command, this)) return outOfOrder;
     const blob =
-      this.version.current >= featureVersions.wholeBlobs ? readInlineCommit(command) : undefined;
+      this.version.current >= oldVersions.wholeBlobs ? readInlineCommit(command) : undefined;
     const outcome = blob
       ? this.#commitBlob(command, blob, at)
       : this.#execute(command, this.stamped(at, command.database));
     const { result, writes } = outcome;
-    if (result.kind === 'committed' && this.version.current >= featureVersions.usage) {
+    if (result.kind === 'committed' && this.version.current >= oldVersions.usage) {
       const count = command.mutations.length - (result.refusals?.length ?? 0);
       const messages = command.enqueues ? countEnqueued(writes, result.versionstamp) : 0;
       this.usage.countWrites(command.database, count, messages);
@@ -284,7 +285,7 @@ export class Executor {
     if (resolved.kind !== 'atomic') return { result: resolved, writes: noWrites };
     const versionstamp = versionstampAt(index);
     const { hasRawValues } = this.#separateWrites;
-    const keepsDueTimes = this.version.current >= featureVersions.keptDueTimes;
+    const keepsDueTimes = this.version.current >= oldVersions.keptDueTimes;
     const commitAt = { slot, versionstamp, now, hasRawValues, keepsDueTimes };
     const outcome = executeAtomic(resolved, commitAt, this.findVisible, this.#findVisibleHead);
     const { deletedRanges, blobOwners, largeValues } = outcome;
@@ -296,7 +297,7 @@ export class Executor {
     if (refusal !== undefined) return refused(refusal);
     const writes = joinWrites(outcome.writes, pointers?.writes);
     if (deletedRanges === undefined) return { result, writes: this.track(writes, now, blobOwners) };
-    const owner = this.version.current >= featureVersions.usage ? slot : undefined;
+    const owner = this.version.current >= oldVersions.usage ? slot : undefined;
     if (!this.deletedRanges.canAdd(deletedRanges.length, owner)) return tooManyRanges;
     const tombstones = this.deletedRanges.add(deletedRanges, formatVersionstamp(versionstamp));
     return {
@@ -309,7 +310,7 @@ export class Executor {
   #withDuplicates({ result, duplicates }: AtomicOutcome): AtomicOutcome['result'] {
     if (duplicates === undefined || duplicates.length === 0 || result.kind !== 'committed')
       return result;
-    return this.version.current >= featureVersions.reportedDuplicates
+    return this.version.current >= oldVersions.reportedDuplicates
       ? { duplicates, ...result }
       : result;
   }

@@ -1,5 +1,4 @@
 /** Edits of a state that no node has open, which turn it into the first state of a new cluster. */
-import { featureVersions } from '../../api/model/index.ts';
 import { type LogIndex, asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { Membership } from '../../raft/index.ts';
@@ -31,6 +30,7 @@ import { detachGroup } from './groups/detach.ts';
 import { decodeAssignment, encodeAssignment } from './catalog/catalog-record.ts';
 import { ClusterVersion } from './cluster-version.ts';
 import { decodeJumps, encodeJumps, jump, noJumps, offsetAt } from './jumps.ts';
+import { oldVersions } from './model/old-versions.ts';
 
 /** Returns true once `writeState` has ended. */
 export function hasState(stored: Engine): boolean {
@@ -44,7 +44,7 @@ export async function writeState(
   batches: AsyncIterable<readonly SnapshotRecord[]>,
 ): Promise<void> {
   const engine = new CheckedEngine(stored, metaAppliedKey);
-  if (clusterVersion >= featureVersions.stateFormat5) engine.advanceTo('checked');
+  if (clusterVersion >= oldVersions.stateFormat5) engine.advanceTo('checked');
   for await (const records of batches) {
     if (records.length === 0) continue;
     await engine.write(records.map(([key, value]) => ({ kind: 'put', key, value })));
@@ -101,7 +101,7 @@ async function restartStamps(
   { indexAfter, clockMs = mark.now }: DetachOptions,
 ): Promise<{ readonly index: LogIndex; readonly writes: readonly EngineWrite[] }> {
   const hasJumps =
-    new ClusterVersion((key) => engine.get(key)).current >= featureVersions.versionstampJumps;
+    new ClusterVersion((key) => engine.get(key)).current >= oldVersions.versionstampJumps;
   const stored = engine.get(metaJumpsKey);
   const before = stored === undefined ? noJumps(mark.index, mark.now) : decodeJumps(stored);
   // The old cluster may have had elections until now.

@@ -3,7 +3,6 @@
  * limit on size can refuse one, so they are encoded straight into the write buffer. Under load, most writes take this path.
  */
 import type { Slot, WallMs } from '../../base/brand.ts';
-import { fingerprintOf } from '../../base/byte-arrays.ts';
 import { invariant } from '../../base/invariant.ts';
 import type { AtomicCommand } from './model/command.ts';
 import type { EncodedWrites } from './memtable/encoded-writes.ts';
@@ -15,7 +14,7 @@ import {
   versionstampAt,
   versionstampWithin,
 } from '../../api/model/index.ts';
-import type { Mutation, Refusal, RefusedCommit } from '../../api/model/index.ts';
+import type { Refusal, RefusedCommit } from '../../api/model/index.ts';
 import { deadlineOf } from './mutations/mutation-effects.ts';
 import type { Writes } from './effects.ts';
 import type { ApplyPosition } from './session/sessions.ts';
@@ -30,20 +29,6 @@ const postponed: Refusal = {
 };
 
 const noRefusals: readonly RefusedCommit[] = [];
-
-/** Returns true if these separate commits need the feature `repeatedCommits`. */
-export function repeatsOrExpires({ mutations }: AtomicCommand): boolean {
-  const fingerprints = new Set<number>();
-  for (const { key } of mutations) fingerprints.add(fingerprintOf(key));
-  const repeatsKey =
-    fingerprints.size < mutations.length &&
-    new Set(mutations.map(({ key }) => textOfBytes(key))).size < mutations.length;
-  return repeatsKey || mutations.some(expires);
-}
-
-function expires(mutation: Mutation): boolean {
-  return mutation.kind === 'set' && mutation.expiry !== undefined;
-}
 
 /** Adds each commit to `pointers`, and returns those that are refused (Y-4). With `full`, that is every set. */
 export function findRefusals(

@@ -1,5 +1,5 @@
 /** The synchronous queries of the state machine. They change nothing, and all see the same state within one turn. */
-import { featureVersions, isSmallBlob } from '../../api/model/index.ts';
+import { isSmallBlob } from '../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, Slot, Term, WallMs } from '../../base/brand.ts';
 import type { Entry, HashMismatch, SnapshotMeta } from '../../raft/index.ts';
 import { laterOf, type AppliedState } from './applied-state.ts';
@@ -47,6 +47,7 @@ import { touchesOfMutations } from './mutations/mutations.ts';
 import { definitionOf } from './commands/table.ts';
 import { everything, nothing, onlyJumps } from './touches/touches.ts';
 import { asLogIndex } from '../../base/brand.ts';
+import { oldVersions } from './model/old-versions.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -157,7 +158,7 @@ export abstract class StateQueries {
 
   /** If true, the database's further range deletions should wait. */
   mustAwaitReclaim(database: DatabaseNumber, isUser = false): boolean {
-    const isShared = this.state.clusterVersion >= featureVersions.usage;
+    const isShared = this.state.clusterVersion >= oldVersions.usage;
     const slot = isShared ? this.catalog.slots.of(database) : undefined;
     return this.state.executor.deletedRanges.isBehind(slot, isUser);
   }

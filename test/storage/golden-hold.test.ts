@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterVersionOf, decodeCommand, encodeCommand } from '../../storage/index.ts';
-import { featuresToMove } from '../../storage/kv/load/load-version.ts';
+import { versionOfRecords } from '../../storage/kv/load/load-version.ts';
 import { decodeHold, encodeHold } from '../../storage/kv/queue/hold-record.ts';
 import { isValidRecord } from '../../storage/kv/validation/record-checks.ts';
 import { DrivenMachine, term } from '../support/storage/driven-machine.ts';
@@ -26,7 +26,7 @@ test('a hold of cluster version 7 is stored, read and released as it was written
   expect((await storeOf(driven)).get(key)).toBe(record);
   expect(driven.machine.holdOf(1)).toEqual({ stamp: 42, schedules: ['billing', 'é'] });
   // A move takes the record only to a group that holds the jobs back too.
-  expect([isValidRecord(key, record), featuresToMove(key, record)]).toEqual([true, ['heldCopies']]);
+  expect([isValidRecord(key, record), versionOfRecords([[key, record]])]).toEqual([true, 7]);
   expect(replay(release)).toBe(7);
   expect((await storeOf(driven)).has(key)).toBe(false);
 });

@@ -517,6 +517,17 @@ export function bannedText(tree: Tree): readonly string[] {
   });
 }
 
+const oldVersion = /\boldVersions\b|[cC]lusterVersion\s*(?:[<>]=?|[!=]==)\s*[1-5]\b/;
+
+/** Only storage/ replays old logs. All other code runs at the oldest supported cluster version or above. */
+export function oldVersionsOutsideStorage(tree: Tree): readonly string[] {
+  return [...tree].flatMap(([path, text]) =>
+    /^(?!storage\/|test\/).*\.tsx?$/.test(path) && oldVersion.test(text)
+      ? [`${path} depends on a cluster version below 6, which only storage/ may know`]
+      : [],
+  );
+}
+
 /** The code that a client or an embedded database runs inside a user's program. */
 const guestFile = /^(?:base|client|net|node|raft|rpc|service|storage)\//;
 const realmBound: readonly (readonly [files: RegExp, code: RegExp])[] = [

@@ -1,9 +1,9 @@
 /** Where a restore of one database loads its data (Z-19). Everything but the move fails before anything is written. */
-import { featureVersions, oldestClusterVersion, versionFor } from '../../../api/model/index.ts';
+import { featureVersions, oldestClusterVersion } from '../../../api/model/index.ts';
 import { UpgradeRequiredError } from '../../../api/index.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import type { ClusterClient } from '../../../client/core/index.ts';
-import { featuresToLoad, type LoadPart } from '../../../storage/index.ts';
+import { versionToLoad, type LoadPart } from '../../../storage/index.ts';
 import { UsageError } from '../../common/errors.ts';
 import { followMove } from '../../group/moves.ts';
 import type { BackupContext } from '../context.ts';
@@ -72,7 +72,7 @@ export async function requireLoadable(
 ): Promise<void> {
   for await (const { action } of parts) {
     signal.throwIfAborted();
-    const needed = versionFor(featuresToLoad(action));
+    const needed = versionToLoad(action);
     if (needed > clusterVersion) throw new UpgradeRequiredError(needed, clusterVersion);
   }
 }

@@ -1,5 +1,4 @@
 /** The full backups that this node keeps ready, each in a folder with a frozen engine. Bounds what they hold on disk. */
-import { featureVersions } from '../../../api/model/index.ts';
 import type { ClusterId, NodeId } from '../../../base/brand.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import { ignoreFailure, type KvorumError } from '../../../base/errors.ts';
@@ -9,6 +8,7 @@ import {
   CorruptionError,
   IoError,
   measureDatabase,
+  oldVersions,
   openFrozenRecords,
   ViewEndedError,
 } from '../../index.ts';
@@ -89,7 +89,7 @@ export class KeptBackups {
   /** False if a backup should be one stream of format 1. */
   get isWorthwhile(): boolean {
     const { machine, freezer } = this.#deps;
-    if (machine.clusterVersion < featureVersions.resumableBackups) return false;
+    if (machine.clusterVersion < oldVersions.resumableBackups) return false;
     return freezer.measure() >= this.#limits.stateBytesMin;
   }
 

@@ -3,9 +3,8 @@
  * versionstamp from the backup, or from a commit after the restored point. Without a floor, a group with lower stamps
  * could give that versionstamp to another commit, and a stale check would pass (Z-6, N-10).
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Clock } from '../../../base/clock.ts';
-import { jump, noJumps, readClock } from '../../index.ts';
+import { jump, noJumps, oldVersions, readClock } from '../../index.ts';
 import type { LoadSource } from './load-database.ts';
 import type { RestoredState } from './replay.ts';
 
@@ -75,7 +74,7 @@ function staysInLog(
 
 /** Returns how far the source's elections until now can have moved its stamps. */
 function jumpedSince({ machine, time }: RestoredState, clock: Destination['clock']): number {
-  if (machine.clusterVersion < featureVersions.versionstampJumps) return 0;
+  if (machine.clusterVersion < oldVersions.versionstampJumps) return 0;
   const { jumps = noJumps(machine.lastApplied, time), groupOffset } = machine.catalog.slots;
   const { steps } = jump(jumps, machine.lastApplied, readClock(clock, undefined));
   return (steps.at(-1)?.offset ?? groupOffset) - groupOffset;

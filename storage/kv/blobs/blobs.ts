@@ -38,6 +38,7 @@ import {
   withKey,
 } from './blob-record.ts';
 import type { OwnerFilter } from './owner-filter.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** A removal command ends at this many blobs, or with the blob that takes it to this many chunks. */
 export const removedBlobsMax = 100;
@@ -247,7 +248,7 @@ export class Blobs {
   /** Before cluster version 4, an upload with the same id could destroy a blob that a key owns. */
   #findFor(owner: KeyText, id: number | undefined): BlobRecord | undefined {
     if (id === undefined) return undefined;
-    return this.#version.current >= featureVersions.checkedIds
+    return this.#version.current >= oldVersions.checkedIds
       ? findBlobIn(slotAt(owner, 1), id, this.#find)
       : findBlobRecord(id, this.#find);
   }

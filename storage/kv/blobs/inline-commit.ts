@@ -1,6 +1,6 @@
 /**
  * Clients of every release send a small blob in the inline layout (api/model/blob.ts), which takes one commit. From
- * `featureVersions.wholeBlobs` on, apply stores such a commit as an uploaded blob, so that the chunks go with the key.
+ * `oldVersions.wholeBlobs` on, apply stores such a commit as an uploaded blob, so that the chunks go with the key.
  */
 import { areInlineBlobKeys, inlineBlob, type Mutation } from '../../../api/model/index.ts';
 import { readInlineBlobSize } from '../model/blob.ts';

@@ -12,7 +12,6 @@ import type { DatabaseNumber, Slot } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { CatalogCommand, ClearDatabaseCommand } from '../model/catalog-command.ts';
 import {
-  featureVersions,
   loadExpiresAt,
   loadIdleMs,
   tokenLimits,
@@ -63,6 +62,7 @@ import { decodeJumps, encodeJumps, type Jumps } from '../jumps.ts';
 import { decodeSpace, encodeSpace, spaceKey, spacesPrefix } from './result-spaces.ts';
 import type { ResultSpace, SpaceChanges } from './result-spaces.ts';
 import { MapFork } from '../map-fork.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** Excludes the default database; includes dropped ones that are not yet cleared. */
 const databasesMax = 10_000;
@@ -474,7 +474,7 @@ export class Catalog implements CatalogReads {
         [copy, from(kept)],
       ]),
     );
-    if (clusterVersion < featureVersions.resultSpaces) return writes;
+    if (clusterVersion < oldVersions.resultSpaces) return writes;
     const spaces = this.#slots.results.swap(target, copy, kept, this.#slots.stampAt(target, since));
     return joinWrites(writes, this.assignResultSpaces(spaces));
   }

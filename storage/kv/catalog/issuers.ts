@@ -1,7 +1,6 @@
 /** How a command changes the issuers of a key ring (U-6). */
 import {
   bytesOfKeys,
-  featureVersions,
   hasRules,
   issuerKeyBytesMax,
   issuersMax,
@@ -10,6 +9,7 @@ import {
 } from '../../../api/model/index.ts';
 import type { CatalogOutcome, ChangeIssuerCommand } from '../model/catalog-command.ts';
 import { isRetired, withRetired, type KeyRing, type StoredIssuer } from './key-ring.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** The ids of the results with the outcome `limit`, other than that of too many issuers. They are part of the log format. */
 export const issuerLimits = { keyBytes: '01', keptRules: '02' } as const;
@@ -38,7 +38,7 @@ export function changeIssuer(
           revision: stored.revision + 1,
         });
   const fits = (keys: Issuer['keys']): boolean =>
-    clusterVersion < featureVersions.largeKeySets ||
+    clusterVersion < oldVersions.largeKeySets ||
     bytesOfKeys([...rest.flatMap((each) => each.keys), ...keys]) <= issuerKeyBytesMax;
 
   if (action.kind === 'refresh') {
@@ -61,7 +61,7 @@ export function changeIssuer(
     (old.mayShare || !mayShare);
   if (old?.requestId === requestId) return 'done';
   if (isRetired(ring, requestId)) return isSame ? 'done' : 'exists';
-  if (old?.rules && !rules && clusterVersion >= featureVersions.claimRules) return 'keptRules';
+  if (old?.rules && !rules && clusterVersion >= oldVersions.claimRules) return 'keptRules';
   if (!fits(issuer.keys)) return 'keyBytes';
   // A backend may set its issuer at every start, which must end no stream.
   if (isSame) return { ...retiring(requestId), issuers: withKeys(old, issuer.keys) };

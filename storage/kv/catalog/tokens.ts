@@ -12,7 +12,6 @@
  * for their expiry, each revocation retires the one that would wait longest.
  */
 import type { DatabaseNumber } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Effects, Writes } from '../effects.ts';
 import type { Directory } from '../directory/directory.ts';
@@ -42,6 +41,7 @@ import { MapFork } from '../map-fork.ts';
 import { SortedMap } from '../sorted-map.ts';
 import { SetMap } from '../../../base/set-map.ts';
 import type { ChangeJournal } from '../directory/change-journal.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** Expired tokens that one creation removes. */
 const expiredPerCreationMax = 16;
@@ -308,7 +308,7 @@ function ownerOf({ tokenKind, database }: Token): TokenOwner {
 }
 
 function hasShares({ clusterVersion }: Stored): boolean {
-  return clusterVersion >= featureVersions.tokenShares;
+  return clusterVersion >= oldVersions.tokenShares;
 }
 
 function placeIn(sorted: readonly Token[], token: Token): number {
@@ -339,6 +339,6 @@ function retire(
   { now }: ApplyPosition,
   { clusterVersion, find }: Stored,
 ): Map<KeyText, RecordText | undefined> {
-  const keys = clusterVersion >= featureVersions.retiredTokens ? ids.map(retiredTokenKey) : [];
+  const keys = clusterVersion >= oldVersions.retiredTokens ? ids.map(retiredTokenKey) : [];
   return new Map(keys.filter((key) => find(key) === undefined).map((key) => [key, String(now)]));
 }

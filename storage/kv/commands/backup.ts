@@ -6,7 +6,6 @@ import type { Definitions } from './definition.ts';
 
 export const backupCommands: Definitions<'setBackup' | 'recordBackup'> = {
   setBackup: {
-    since: 'continuousBackup',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ setting }) => ({ setting: setting && encodeSetting(setting) }),

@@ -12,7 +12,6 @@ import { withNewId } from '../groups/group-ids.ts';
 
 export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
   beginBlob: {
-    since: 'uploadedBlobs',
     storesMore: true,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
@@ -21,7 +20,6 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   writeBlob: {
-    since: 'uploadedBlobs',
     storesMore: true,
     cost: ({ data }) => ({ writes: 1, checks: 0, bytes: data.length }),
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),
@@ -30,7 +28,6 @@ export const blobCommands: Definitions<BlobCommand['kind'] | 'removeBlobs'> = {
     apply,
   },
   abortBlob: {
-    since: 'uploadedBlobs',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => ({ ...command, blob: encodeCount(command.blob) }),

@@ -31,7 +31,6 @@ type Change = CatalogCommand | ClearDatabaseCommand;
 
 export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
   createDatabase: {
-    since: 'firstRelease',
     storesMore: true,
     cost: () => 'exempt',
     encode: ({ id, name }) => ({ id: bytesOfUuid(id), name }),
@@ -40,7 +39,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   loadDatabase: {
-    since: 'loadDatabase',
     storesMore: true,
     cost: () => 'exempt',
     encode: encodeLoad,
@@ -50,7 +48,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply: executeLoad,
   },
   dropDatabase: {
-    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfUuid(id) }),
@@ -62,7 +59,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   replaceDatabase: {
-    since: 'replaceDatabase',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id, copyId, keptId, keptName }) => ({
@@ -113,7 +109,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     },
   },
   createToken: {
-    since: 'firstRelease',
     storesMore: true,
     cost: () => 'exempt',
     encode: ({ id, hash, tokenKind, database, label, scope, salt }) => ({
@@ -150,7 +145,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   revokeToken: {
-    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ id }) => ({ id: bytesOfHex(id, tokenIdBytes) }),
@@ -160,7 +154,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   addSigningKey: {
-    since: 'signingKeys',
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -173,7 +166,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   removeSigningKey: {
-    since: 'signingKeys',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -183,7 +175,6 @@ export const catalogCommands: Definitions<Change['kind'] | 'loadDatabase'> = {
     apply,
   },
   changeIssuer: {
-    since: 'issuers',
     // A full disk must keep neither a removal nor a rotation from taking effect.
     storesMore: false,
     cost: () => 'exempt',

@@ -1,10 +1,5 @@
 /** Checks what another node has sent, before it is proposed (N-9). No function here throws for its input. */
-import {
-  mutationTraits,
-  validateIndex,
-  versionFor,
-  type FeatureName,
-} from '../../../api/model/index.ts';
+import { mutationTraits, validateIndex } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
@@ -12,7 +7,7 @@ import { groupNumbersMax } from '../groups/group-ids.ts';
 import { fromStoredRecords, isDirectoryKey } from '../directory/group-records.ts';
 import { findImportRecordProblem } from '../import-records.ts';
 import { findLoadProblem } from '../load/load-checks.ts';
-import { featuresToMove } from '../load/load-version.ts';
+import { versionOfRecords } from '../load/load-version.ts';
 import type { AtomicCommand, ClientCommand } from '../model/command.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { kindOf } from '../records/kinds.ts';
@@ -20,22 +15,6 @@ import { findScheduleProblem } from '../schedule/cron.ts';
 import { decodeAccount } from '../usage/account.ts';
 import { hasSafeNumbers, isName, numberMax } from '../validation/bounds.ts';
 import { isValidRecord, passes } from '../validation/record-checks.ts';
-
-const changeFeatures: Readonly<Record<NonNullable<wire.GroupChange['kind']>, FeatureName>> = {
-  enlist: 'groups',
-  putGroup: 'groups',
-  putResidence: 'groups',
-  create: 'groups',
-  // Apply passes over the kinds of record that its version lacks.
-  mirror: 'groups',
-  step: 'groups',
-  swap: 'groups',
-  stale: 'groupHistories',
-  replaced: 'groupHistories',
-  merge: 'groupHistories',
-  listLoaded: 'placedLoads',
-  dropLoad: 'placedLoads',
-};
 
 /** Returns what is wrong with a decoded command, if anything. `clusterVersionOf` takes only a command that has passed. */
 export function findCommandProblem(command: ClientCommand): string | undefined {
@@ -72,14 +51,8 @@ export function findDirectoryProblem(records: readonly wire.StoredRecord[]): str
 }
 
 /** Returns the lowest cluster version at which a valid change may be proposed. */
-export function versionOfChange({ kind = 'step', step }: wire.GroupChange): number {
-  const records = [...fromStoredRecords(step?.copy?.records ?? [])];
-  return versionFor([
-    changeFeatures[kind],
-    step?.action === 'setAside' && 'groupHistories',
-    step?.copy?.position !== undefined && 'resumedMoves',
-    ...records.flatMap(([key, record]) => featuresToMove(key, record)),
-  ]);
+export function versionOfChange({ step }: wire.GroupChange): number {
+  return versionOfRecords(fromStoredRecords(step?.copy?.records ?? []));
 }
 
 /** Every forwarded write passes here, so this checks only what would stop apply. */

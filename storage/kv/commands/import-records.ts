@@ -4,7 +4,6 @@ import type { Definitions } from './definition.ts';
 
 export const importRecordCommands: Definitions<'setImportRecord'> = {
   setImportRecord: {
-    since: 'importRecords',
     storesMore: true,
     cost: ({ record }) => ({ writes: 1, checks: 0, bytes: record.length }),
     encode: (command) => command,

@@ -1,4 +1,4 @@
-import { featureVersions, selectionOf } from '../../../api/model/index.ts';
+import { selectionOf } from '../../../api/model/index.ts';
 import { databaseNotFound, refused } from '../atomic.ts';
 import { decodeTerm } from '../codec-fields.ts';
 import { noWrites } from '../effects.ts';
@@ -6,10 +6,10 @@ import { isMaintained } from '../indexes/index-record.ts';
 import { bytesOfText, textOfBytes } from '../model/keyspace.ts';
 import { nothing, wholeDatabase } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIndex'> = {
   createIndex: {
-    since: 'indexes',
     storesMore: true,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -27,7 +27,7 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
       // A program declares its indexes at every start, which stores nothing.
       const isNew = same === undefined || !isMaintained(same);
       const full = isNew ? state.findSizeRefusal(command.database) : undefined;
-      const readsBuffers = state.version.current >= featureVersions.indexedBuffers;
+      const readsBuffers = state.version.current >= oldVersions.indexedBuffers;
       return full === undefined
         ? indexes.create(
             slot,
@@ -38,7 +38,6 @@ export const indexCommands: Definitions<'createIndex' | 'dropIndex' | 'advanceIn
     },
   },
   dropIndex: {
-    since: 'indexes',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,

@@ -17,7 +17,6 @@ import type { Definitions, EarlierState } from './definition.ts';
 
 export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
   settleMessages: {
-    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,
@@ -31,7 +30,6 @@ export const queueCommands: Definitions<AnyQueueCommand['kind']> = {
     apply,
   },
   changeDeadLetters: {
-    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: ({ database, topic, numbers, isRetry }) => ({

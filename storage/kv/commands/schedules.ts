@@ -9,7 +9,6 @@ export const scheduleCommands: Definitions<
   'setSchedule' | 'deleteSchedule' | 'releaseQueues' | 'enqueueTicks'
 > = {
   setSchedule: {
-    since: 'schedules',
     storesMore: true,
     cost: ({ payload }) => ({ writes: 1, checks: 0, bytes: payload.length }),
     encode: (command) => command,
@@ -18,7 +17,6 @@ export const scheduleCommands: Definitions<
     apply: setSchedule,
   },
   deleteSchedule: {
-    since: 'schedules',
     storesMore: false,
     cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
     encode: (command) => command,
@@ -27,7 +25,6 @@ export const scheduleCommands: Definitions<
     apply: deleteSchedule,
   },
   releaseQueues: {
-    since: 'heldCopies',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => command,

@@ -6,7 +6,6 @@ import { withNewId } from '../groups/group-ids.ts';
 
 export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'sweepSessions'> = {
   openSession: {
-    since: 'firstRelease',
     // Sessions expire automatically, and a client that deletes may need one.
     storesMore: false,
     cost: () => 'exempt',
@@ -26,7 +25,6 @@ export const sessionCommands: Definitions<'openSession' | 'closeSession' | 'swee
       ),
   },
   closeSession: {
-    since: 'firstRelease',
     storesMore: false,
     cost: () => 'exempt',
     encode: (command) => ({ session: encodeCount(command.session), ...ofDatabase(command) }),

@@ -1,13 +1,10 @@
 /** All log commands. The compiler rejects a kind without a complete definition. */
-import { featuresOfIndex, featuresOfIssuer, versionFor } from '../../../api/model/index.ts';
-import type { Features } from '../../../api/model/index.ts';
+import { featureVersions, oldestClusterVersion } from '../../../api/model/index.ts';
 import { type Effects, joinWrites, noWrites } from '../effects.ts';
 import type { Executor } from '../executor.ts';
-import { featuresToLoad } from '../load/load-version.ts';
-import { bytesOfCheck, isCountCheck } from '../model/checked-range.ts';
-import { featuresOfSchedule } from '../schedule/deno-forms.ts';
+import { versionToLoad } from '../load/load-version.ts';
+import { bytesOfCheck } from '../model/checked-range.ts';
 import type { AtomicCommand, ClientCommand, Command } from '../model/command.ts';
-import { repeatsOrExpires } from '../separate-commits.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { backupCommands } from './backup.ts';
 import { blobCommands } from './blobs.ts';
@@ -16,7 +13,7 @@ import type { Behavior, CommandKind, Cost, Costed, Definitions } from './definit
 import { importRecordCommands } from './import-records.ts';
 import { indexCommands } from './indexes.ts';
 import { maintenanceCommands } from './maintenance.ts';
-import { commitStoresMore, deletesWhatItExpires, mutationOf } from '../mutations/mutations.ts';
+import { commitStoresMore, deletesWhatItExpires } from '../mutations/mutations.ts';
 import { queueCommands } from './queues.ts';
 import { scheduleCommands } from './schedules.ts';
 import { sessionCommands } from './sessions.ts';
@@ -71,40 +68,10 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
   };
 }
 
-/** Returns the lowest cluster version at which `command` may be proposed. */
+/** Returns the lowest cluster version at which `command` may be proposed. An older member would stop on the entry (N-7). */
 export function clusterVersionOf(command: ClientCommand): number {
-  return versionFor(command.kind === 'atomic' ? featuresOfCommit(command) : featuresOf(command));
-}
-
-function featuresOf(command: Exclude<ClientCommand, AtomicCommand>): Features {
-  const { since } = commands[command.kind];
-  if (command.kind === 'loadDatabase') return [since, ...featuresToLoad(command.action)];
-  if (command.kind === 'settleMessages') return [since, command.cancels === true && 'freedKeys'];
-  if (command.kind === 'createIndex') return featuresOfIndex(command);
-  if (command.kind === 'setSchedule') return featuresOfSchedule(command);
-  if (command.kind === 'changeIssuer' && command.action.kind !== 'remove')
-    return featuresOfIssuer(command.action.kind === 'set' ? command.action.trust : command.action);
-  const isNarrowed =
-    command.kind === 'createToken' && 'scope' in command && command.scope !== undefined;
-  return [since, isNarrowed && 'narrowedTokens'];
-}
-
-function featuresOfCommit(command: AtomicCommand): Features {
-  const features: Features[number][] = [
-    command.idempotency !== undefined && 'idempotencyKeys',
-    command.importedIndex !== undefined && 'versionstampJumps',
-    command.after !== undefined && 'predecessors',
-    command.areSeparate === true && repeatsOrExpires(command) && 'repeatedCommits',
-    command.enqueues?.some(({ orderingKey }) => orderingKey !== undefined) === true &&
-      'orderingKeys',
-  ];
-  for (const { range } of command.checks)
-    if (range !== undefined) features.push(isCountCheck(range) ? 'countChecks' : 'rangeChecks');
-  for (const mutation of command.mutations) {
-    const { since } = mutationOf(mutation);
-    if (since !== 'firstRelease') features.push(since);
-  }
-  return features;
+  if (command.kind === 'releaseQueues') return featureVersions.heldCopies;
+  return command.kind === 'loadDatabase' ? versionToLoad(command.action) : oldestClusterVersion;
 }
 
 /** Returns true if the command stores more than the record of its own execution. */

@@ -13,7 +13,6 @@ type Limits = { [Name in (typeof limits)[number]]?: number };
 
 export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> = {
   setQuota: {
-    since: 'usage',
     // A limit may be what saves a full disk.
     storesMore: false,
     cost: () => 'exempt',
@@ -31,7 +30,6 @@ export const usageCommands: Definitions<'setQuota' | 'addReads' | 'recordSize'> 
     },
   },
   addReads: {
-    since: 'usage',
     storesMore: false,
     cost: () => 'exempt',
     encode({ reads }) {

@@ -3,9 +3,9 @@
  * one cluster do not reach the same values (Z-13, Z-14).
  */
 import { createHash } from 'node:crypto';
-import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** These are part of the log format (N-6). A version in a forgotten gap passes for a known version. */
 const gapsMax = 64;
@@ -16,7 +16,7 @@ const derivedNumbers = { first: 2 ** 24, end: 2 ** 31 };
 type History = Pick<wire.GroupIdentity, 'version' | 'term' | 'gaps'>;
 
 export function hasHistories(clusterVersion: number): boolean {
-  return clusterVersion >= featureVersions.groupHistories;
+  return clusterVersion >= oldVersions.groupHistories;
 }
 
 /** A group that was put back begins a new term, so the versions that it lost lie in that term's gap. */

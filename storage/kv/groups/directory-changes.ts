@@ -1,5 +1,4 @@
 /** Applies the changes of the directory. The proposer decides; apply refuses what a concurrent change has outdated. */
-import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { joinWrites, noWrites, type Effects } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -13,6 +12,7 @@ import { hasHistories, isNewerGroup, withMerged } from '../directory/history.ts'
 import { claimBeforeSwap, isAtRest } from './lost-database.ts';
 import { ended, executeMoveStep } from './move-steps.ts';
 import { discardPartialLoads } from './placed-load.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 const outdated = ended('notFound');
 
@@ -111,7 +111,7 @@ export function createResident(
 function isMirrored(key: KeyText, clusterVersion: number): boolean {
   const name = kindOf(key)?.name;
   if (name === 'dropOrder') return hasHistories(clusterVersion);
-  return name === 'keyRing' ? clusterVersion >= featureVersions.signingKeys : isDirectoryKey(key);
+  return name === 'keyRing' ? clusterVersion >= oldVersions.signingKeys : isDirectoryKey(key);
 }
 
 export function mirror(
@@ -138,7 +138,7 @@ export function swapData(swap: wire.SwapData, at: ApplyPosition, state: Executor
   const { catalog, usage, version } = state;
   if (catalog.slots.of(kept) !== kept) return ended('done');
   const claim =
-    version.current >= featureVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
+    version.current >= oldVersions.placedLoads ? claimBeforeSwap(swap, catalog) : undefined;
   const claimed = (claim && executeMoveStep(claim, at, state).unreported) ?? noWrites;
   // A claim that fails may still have made the group's versionstamps jump.
   if (![database, copy, kept].every((each) => isAtRest(catalog, each)))

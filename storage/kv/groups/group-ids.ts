@@ -4,11 +4,11 @@
  * Once a group has jumped, it counts by its stamps, which a restore or a cold copy does not repeat (N-10). Ranges then
  * overlap, so a new id must also pass over the ids that moves have brought.
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { ClusterVersion } from '../cluster-version.ts';
 import { joinWrites, noWrites, type Effects, type FindRecord, type Writes } from '../effects.ts';
 import { metaIdsKey } from '../model/keyspace.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** The groups that a cluster can have in its life, including removed ones. Part of the log format (N-6). */
 export const groupNumbersMax = 1000;
@@ -32,8 +32,7 @@ export function takeId(
   isTaken: IsTaken,
 ): { readonly id: number; readonly writes: Writes } {
   const { ownNumber } = catalog.directory;
-  const isFree = (id: number): boolean =>
-    version.current < featureVersions.checkedIds || !isTaken(id);
+  const isFree = (id: number): boolean => version.current < oldVersions.checkedIds || !isTaken(id);
   const start = rangesStart + ownNumber * idsPerGroup;
   const { groupOffset } = catalog.slots;
   const id = (index + groupOffset + (ownNumber === 0 ? 0 : start)) % idsEnd;

@@ -9,7 +9,6 @@
  */
 import { firstSlotOf } from '../catalog/slots.ts';
 import { asSlot, type DatabaseNumber, type Slot } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import { invariant } from '../../../base/invariant.ts';
 import * as wire from '../../../protos/gen/groups.ts';
 import { unknown } from '../codec-fields.ts';
@@ -37,6 +36,7 @@ import { inheritResults } from '../results/inherited.ts';
 import { resultsPrefix } from '../results/result-record.ts';
 import { recordsInSpace } from '../results/space-change.ts';
 import type { ResultSpace } from '../catalog/result-spaces.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** No client can reach a frozen database, so watches and change feeds are not told of these writes. */
 export function ended(outcome: CatalogOutcome, unreported = noWrites): Effects {
@@ -146,7 +146,7 @@ class Move {
     const given = fromStoredRecords(records);
     const { catalog, find, version } = this.#state;
     const placed =
-      version.current >= featureVersions.checkedIds
+      version.current >= oldVersions.checkedIds
         ? placeBlobs(catalog.slots.of(this.#database), given, find)
         : { records: given, hasAliases: false };
     if (placed === undefined) return over;
@@ -155,7 +155,7 @@ class Move {
       space === this.#database ? placed.records : recordsInSpace(placed.records, { to: space });
     const writes = adopt(this.#database, local, this.#at, this.#state);
     const scanned = position !== undefined &&
-      version.current >= featureVersions.resumedMoves && {
+      version.current >= oldVersions.resumedMoves && {
         position: encodeMessage(wire.ScanPosition, position),
       };
     const received = { batches: number, digest: digestWrites(digest, given), ...scanned };

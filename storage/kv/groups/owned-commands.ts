@@ -1,6 +1,5 @@
 /** Keeps commands away from what this group does not own (Z-1). */
 import { asSlot, type Slot } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Catalog } from '../catalog/catalog.ts';
 import { findBlobRecord } from '../blobs/blob-record.ts';
 import { noWrites, type Effects } from '../effects.ts';
@@ -10,6 +9,7 @@ import type { Command } from '../model/command.ts';
 import { lastSlot, wordAt, type KeyText } from '../model/keyspace.ts';
 import { decodeTimerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
 import { kindOf } from '../records/kinds.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 export const notOwner: Effects = { result: { kind: 'notOwner' }, writes: noWrites };
 
@@ -64,9 +64,7 @@ export function ownedPartOf(
       return onlyIf(directory.isAuthority);
     case 'loadDatabase':
       return onlyIf(
-        version.current >= featureVersions.placedLoads
-          ? !directory.isIsolated
-          : directory.isAuthority,
+        version.current >= oldVersions.placedLoads ? !directory.isIsolated : directory.isAuthority,
       );
     case 'createToken':
     case 'revokeToken':

@@ -5,7 +5,6 @@
  *     g1          listLoaded: the directory has the database
  *     the group   mirror: the database is live
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { effectsOf } from '../catalog/catalog-effects.ts';
 import type { StagedDatabase } from '../catalog/catalog-record.ts';
@@ -14,6 +13,7 @@ import { joinWrites, noWrites, type Effects, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { heldFromCreation, neverHeld } from '../directory/ownership.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** No group has this number. So a group that is set back to before the load does not serve an empty database. */
 const noHome = 0xff_ff_ff_ff;
@@ -37,7 +37,7 @@ export function publishLoad(
   if (!directory.isAuthority)
     return effectsOf('done', id, joinWrites(catalog.countStep(database, at), own()));
   const published = catalog.publish(database);
-  const isShared = directory.groups.size > 1 && version.current >= featureVersions.placedLoads;
+  const isShared = directory.groups.size > 1 && version.current >= oldVersions.placedLoads;
   if (!isShared || !catalog.isLive(number)) return published;
   return { ...published, unreported: joinWrites(own(), locate(catalog, number, { group: 0 })) };
 }
@@ -80,7 +80,7 @@ export function discardPartialLoads(
   { catalog, version }: Executor,
 ): Writes {
   const { directory } = catalog;
-  if (version.current < featureVersions.placedLoads) return noWrites;
+  if (version.current < oldVersions.placedLoads) return noWrites;
   return new Map(
     staged
       .filter((each) => catalog.isLive(each.number) && !isComplete(each, catalog))

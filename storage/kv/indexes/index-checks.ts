@@ -9,6 +9,7 @@ import type { IndexSet } from './index-set.ts';
 import { readOnly } from './pointer-draft.ts';
 import { pointerKeyOfName } from './pointers.ts';
 import { indexRefusals } from '../../../base/pinned-messages.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /**
  * Returns the command with each checked index key replaced by the key of its entry. One
@@ -49,7 +50,7 @@ export function findRangeRefusal(
   indexes: IndexSet,
   clusterVersion: number,
 ): Refusal | undefined {
-  if (clusterVersion < featureVersions.refusedIndexRanges) return undefined;
+  if (clusterVersion < oldVersions.refusedIndexRanges) return undefined;
   for (const mutation of command.mutations) {
     if (mutation.kind !== 'deleteRange') continue;
     const prefix = userDataPrefix(slot);

@@ -6,13 +6,7 @@
  *     "p" slot id ff entry's key         the field values of a large entry, so that its removal need not read it
  */
 import { asSlot, type Slot } from '../../../base/brand.ts';
-import {
-  encodeKey,
-  type Features,
-  isSelective,
-  selectionOf,
-  featuresOfIndex,
-} from '../../../api/model/index.ts';
+import { encodeKey, isSelective, selectionOf } from '../../../api/model/index.ts';
 import type { IndexState, IndexStatus } from '../../../api/model/index.ts';
 import { nameOf } from '../../../base/enum.ts';
 import * as wire from '../../../protos/gen/storage.ts';
@@ -89,11 +83,6 @@ export function encodeIndex(index: IndexRecord): RecordText {
     }),
   };
   return asBuffer(wire.IndexRecord.encode(message).finish()).toString('base64url');
-}
-
-/** Returns what a node needs to keep the pointers of a stored index as they are. */
-export function featuresToMaintain(index: StoredIndex): Features {
-  return [...featuresOfIndex(index), index.readsBuffers === true && 'indexedBuffers'];
 }
 
 /** Throws `CorruptionError` if the key or the record is malformed. */

@@ -2,7 +2,7 @@
  * Indexes in a load. Its first step has only their definitions, and apply derives the pointers from the entries that
  * follow. So a ready index is ready when the database is published, and no input can make the two disagree.
  */
-import { featureVersions, isSelective } from '../../../api/model/index.ts';
+import { isSelective } from '../../../api/model/index.ts';
 import { asWallMs, type Slot, type WallMs } from '../../../base/brand.ts';
 import { joinWrites, noWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
@@ -12,6 +12,7 @@ import { PointerDraft } from '../indexes/pointer-draft.ts';
 import { firstSlot, indexesPrefix, userDataPrefix } from '../model/keyspace.ts';
 import type { ListedEntry } from '../scan/range-scan.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 const nothing = (): undefined => undefined;
 const emptyState = { find: nothing, findHead: nothing, tombstones: [], now: asWallMs(0) };
@@ -33,7 +34,7 @@ export function loadDefinitions(
   let writes = noWrites;
   for (const [key, record] of records) {
     const index = asReadAt(version.current, decodeIndex(key, record));
-    const readsBuffers = version.current >= featureVersions.indexedBuffers && index.readsBuffers;
+    const readsBuffers = version.current >= oldVersions.indexedBuffers && index.readsBuffers;
     const created = indexes.create(slot, { ...index, readsBuffers }, createdAt, index);
     if (created.result?.kind === 'rejected') return { writes, isComplete: false };
     writes = joinWrites(writes, created.writes);
@@ -43,7 +44,7 @@ export function loadDefinitions(
 
 /** Release 0.4.0 could send a selective index into a log of version 3. Release 0.3.0 saw neither its selection nor its prefix. */
 function asReadAt(version: number, index: StoredIndex): StoredIndex {
-  if (version >= featureVersions.selectiveIndexes || !isSelective(index)) return index;
+  if (version >= oldVersions.selectiveIndexes || !isSelective(index)) return index;
   const { depth: _depth, where: _where, ...known } = index;
   return { ...known, prefix: new Uint8Array() };
 }

@@ -2,7 +2,6 @@
  * Stored results in a load, from cluster version 5 (X-8). They travel in space 0, after a record with an empty key, which
  * says that the copy gets all results of its data.
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import { joinWrites, type Writes } from '../effects.ts';
 import type { Executor } from '../executor.ts';
 import { metaIdempotencyKey, type KeyText } from '../model/keyspace.ts';
@@ -14,6 +13,7 @@ import { keyInSpace, resultInSpace } from '../results/space-change.ts';
 import { keptMsMax } from '../session/idempotency.ts';
 import type { SnapshotRecord } from '../snapshot/snapshot-format.ts';
 import { isValidRecord } from '../validation/record-checks.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 const prefix = resultsPrefix(0);
 export const completeResults: SnapshotRecord = [prefix, ''];
@@ -30,7 +30,7 @@ export function hasAllResults(
 ): boolean {
   return (
     !isOfOneDatabase ||
-    machine.clusterVersion >= featureVersions.resultSpaces ||
+    machine.clusterVersion >= oldVersions.resultSpaces ||
     machine.findStored(metaIdempotencyKey) !== undefined
   );
 }

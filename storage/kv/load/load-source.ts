@@ -64,7 +64,7 @@ export type LoadOptions = {
   readonly withQueues?: boolean;
   /** Takes the place of any hold that the database has. Needs `featureVersions.heldCopies`. */
   readonly hold?: Hold | undefined;
-  /** The target has `featureVersions.wholeBlobs`. Otherwise each chunk takes a step. */
+  /** The target has `oldVersions.wholeBlobs`. Otherwise each chunk takes a step. */
   readonly batchesBlobs?: boolean;
 };
 

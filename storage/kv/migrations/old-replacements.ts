@@ -1,10 +1,10 @@
 /** Before cluster version 5, a replacement left the results of the old data in place. This finds such results. */
 import { firstSlotOf } from '../catalog/slots.ts';
 import type { DatabaseNumber } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { CatalogReads } from '../catalog/catalog.ts';
 import { acquiredIn } from '../directory/ownership.ts';
 import { plainSpace, type ResultSpace, type SpaceChanges } from '../catalog/result-spaces.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 type Reads = Pick<CatalogReads, 'slots' | 'directory'>;
 
@@ -24,7 +24,7 @@ export function resultSpaceOf(
   version: number,
 ): ResultSpace {
   const { slots } = catalog;
-  if (version >= featureVersions.resultSpaces) return slots.results.of(database);
+  if (version >= oldVersions.resultSpaces) return slots.results.of(database);
   // A database in another slot was replaced at some time, at the latest just before its arrival.
   const replacedAt =
     slots.of(database) === firstSlotOf(database)

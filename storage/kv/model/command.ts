@@ -3,7 +3,6 @@
  * fixed in the command before it is proposed (N-1).
  */
 import type {
-  FeatureName,
   AtomicResult,
   Check,
   Enqueue,
@@ -142,8 +141,6 @@ export type Command = ClientCommand | InternalCommand;
 
 /** When a client may propose a command or mutation. */
 export type Admission = {
-  /** The feature that brought it. An older member would stop on the entry (N-7). */
-  readonly since: FeatureName;
   /** If true, it is refused while disks are nearly full. Whatever frees space, settles or revokes must stay possible. */
   readonly storesMore: boolean;
 };

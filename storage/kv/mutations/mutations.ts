@@ -75,7 +75,6 @@ function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment' | 'bo
   expiring: WireKind,
 ): Definition<Omit<Member<'set'>, 'kind'> & { readonly kind: Kind }> {
   return {
-    since: 'firstRelease',
     storesMore: true,
     digestTag,
     digest({ value, expiry }, digest) {
@@ -102,7 +101,6 @@ function setting<Kind extends 'set' | 'setVersionstampedKey' | 'increment' | 'bo
 
 function bounding(kind: 'min' | 'max', digestTag: number, wireKind: WireKind): Of<typeof kind> {
   return {
-    since: 'firstRelease',
     storesMore: true,
     digestTag,
     digest: ({ value }, digest) => addValue(digest, value),
@@ -122,7 +120,6 @@ function boundedIncrement(): Of<'boundedIncrement'> {
   );
   return {
     ...base,
-    since: 'boundedIncrement',
     digest(mutation, digest) {
       digest.addBytes(mutation.min);
       digest.addBytes(mutation.max);
@@ -160,7 +157,6 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     apply: (mutation, key, commit) => executeSet(mutation, stamped(key, commit.stampText), commit),
   },
   delete: {
-    since: 'firstRelease',
     storesMore: false,
     digestTag: 2,
     digest: () => undefined,
@@ -172,7 +168,6 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   sum: {
-    since: 'firstRelease',
     storesMore: true,
     digestTag: 3,
     digest({ value, min, max, clamp }, digest) {
@@ -209,12 +204,10 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
       kinds.MUTATION_KIND_INCREMENT,
       kinds.MUTATION_KIND_INCREMENT_EXPIRING,
     ),
-    since: 'increment',
     apply: executeIncrement,
   },
   boundedIncrement: boundedIncrement(),
   deleteRange: {
-    since: 'deleteRange',
     storesMore: false,
     digestTag: 100,
     digest: ({ end }, digest) => digest.addBytes(end),
@@ -228,7 +221,6 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setExpiry: {
-    since: 'setExpiry',
     storesMore: true,
     digestTag: 101,
     digest: ({ expiry }, digest) => addExpiry(digest, expiry),
@@ -253,7 +245,6 @@ const mutations: { readonly [Kind in Mutation['kind']]: Of<Kind> } = {
     },
   },
   setBlob: {
-    since: 'uploadedBlobs',
     storesMore: true,
     digestTag: 102,
     digest({ blob, bytes, expiry }, digest) {

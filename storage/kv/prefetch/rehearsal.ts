@@ -2,7 +2,6 @@
  * Runs a command on a fork of the state, only for the lookups that it makes (K-9). The code is that of apply, so no
  * command declares its keys.
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import { asWallMs, type WallMs } from '../../../base/brand.ts';
 import type { Entry } from '../../../raft/index.ts';
 import { ownerPrefix } from '../blobs/blob-record.ts';
@@ -15,6 +14,7 @@ import { ValueChecksums } from '../memtable/value-checksums.ts';
 import type { Command } from '../model/command.ts';
 import { sessionsPrefix, type KeyText } from '../model/keyspace.ts';
 import type { CutRecord } from '../usage/record-size.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** How much of a record a lookup needs; see `get`, `getHead` and `getCut` of `CheckedEngine`. */
 export type Form = 'whole' | 'head' | 'cut';
@@ -43,7 +43,7 @@ export function rehearse(
   const find: FindRecord = (key) => lookUp(key, 'whole')?.record;
   const findHead: FindRecord = (key) => lookUp(key, 'head')?.record;
   const fork = state.executor.fork({ find, findHead, findUncached: find }, writes);
-  const hasStubs = fork.version.current >= featureVersions.valueStubs;
+  const hasStubs = fork.version.current >= oldVersions.valueStubs;
   writes.clear(state.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
   try {
     const effects = executeCommand(command, { index, term, now }, fork);

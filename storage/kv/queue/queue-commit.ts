@@ -58,7 +58,7 @@ export type QueueCommitAt = {
   readonly versionstamp: Uint8Array;
   /** The commit's log time. */
   readonly now: WallMs;
-  /** See `featureVersions.keptDueTimes`. */
+  /** See `oldVersions.keptDueTimes`. */
   readonly keepsDueTimes?: boolean | undefined;
   /** See `featureVersions.sizedDeadLetters`. Only commits that add or remove dead letters need it. */
   readonly sizesDeadLetters?: boolean;

@@ -12,6 +12,7 @@ import { decodeDelivery } from './queue-keys.ts';
 import { timerKeyOfWire } from './queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import { featureVersions, versionstampAt } from '../../../api/model/index.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 export type AnyQueueCommand = Extract<
   Command,
@@ -44,7 +45,7 @@ export function executeQueueCommand(
     {
       versionstamp: versionstampAt(at.index),
       now: at.now,
-      keepsDueTimes: clusterVersion >= featureVersions.keptDueTimes,
+      keepsDueTimes: clusterVersion >= oldVersions.keptDueTimes,
       sizesDeadLetters: clusterVersion >= featureVersions.sizedDeadLetters,
     },
     find,
@@ -90,7 +91,7 @@ export function executeQueueCommand(
       if (slot === undefined)
         return { result: { kind: 'deadLettersChanged', count: 0 }, writes: commit.writes };
       const queue = { slot, topic: command.topic };
-      const keepsTickKeys = clusterVersion >= featureVersions.exclusiveTickRetries;
+      const keepsTickKeys = clusterVersion >= oldVersions.exclusiveTickRetries;
       const count = command.isRetry
         ? commit.retryDeadLetters(queue, command.numbers, keepsTickKeys)
         : commit.purgeDeadLetters(queue, command.numbers);

@@ -86,11 +86,6 @@ export function asRefusal(stored: StoredResult): StoredResult {
   return { ...stored, response, isDoubtful: true };
 }
 
-/** Returns true if earlier cluster versions can read the record. */
-export function isPlainResult(record: RecordText): boolean {
-  return textOfBytes(decodeRecord(record).value.bytes).startsWith('0:');
-}
-
 /** Compares the index in the result's versionstamp. */
 export function isCommittedBefore(result: AtomicResult, index: number): boolean {
   return result.kind === 'committed' && Buffer.from(result.versionstamp).readBigUInt64BE() < index;

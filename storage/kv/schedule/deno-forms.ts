@@ -1,6 +1,4 @@
 /** The forms of an expression that `Deno.cron` has and the cron library lacks. Whatever the library accepts stays as it is. */
-import type { Features } from '../../../api/model/index.ts';
-import type { Schedule } from '../model/schedule.ts';
 import type { TickFrom } from './time-zone.ts';
 
 /** `names` are those of the values from `min` on. */
@@ -22,10 +20,6 @@ const beforeLastPattern = /^(.+) L-(?:0*)([1-9]\d?)(W?) (\S+) ([^\s+]+)$/i;
 /** Enough for 28 days before the end of February, which can be 8 years away. */
 const stepsMax = 24;
 const dayMs = 86_400_000;
-
-export function hasDenoForms(cron: string): boolean {
-  return beforeLastPattern.test(cron) || rewrite(cron) !== cron;
-}
 
 /** `parse` is the library's parser, and throws for an invalid expression. */
 export function parseWithDenoForms(cron: string, parse: (cron: string) => TickFrom): TickFrom {
@@ -96,9 +90,4 @@ function beforeLastDay(daily: TickFrom, days: number, isNearestWeekday: boolean)
 function daysToWeekday(day: Date): number {
   if (day.getUTCDay() === 6) return day.getUTCDate() === 1 ? 2 : -1;
   return day.getUTCDay() === 0 ? 1 : 0;
-}
-
-export function featuresOfSchedule({ cron, orderingKey }: Schedule): Features {
-  const isOrdered = orderingKey !== undefined;
-  return ['schedules', hasDenoForms(cron) && 'denoCronForms', isOrdered && 'orderedSchedules'];
 }

@@ -1,5 +1,5 @@
 /** Applies the commands of schedules (N-8). It evaluates no expression: nodes may differ in their time zone data. */
-import { featureVersions, versionstampAt } from '../../../api/model/index.ts';
+import { versionstampAt } from '../../../api/model/index.ts';
 import { databaseNotFound, refused, rejected } from '../atomic.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
@@ -24,6 +24,7 @@ import {
   slotOfSchedule,
 } from '../queue/schedule-record.ts';
 import { releaseAfterSwap } from './holds.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 export function setSchedule(
   command: Extract<ScheduleCommand, { kind: 'setSchedule' }>,
@@ -81,7 +82,7 @@ export function deleteSchedule(
 export function handOverJobs(database: number, kept: number, state: Executor): Writes {
   const { catalog, find, version } = state;
   const writes = new Map(releaseAfterSwap(database, kept, state));
-  if (version.current < featureVersions.pausedSchedules) return writes;
+  if (version.current < oldVersions.pausedSchedules) return writes;
   for (const each of [database, kept]) {
     const key = scheduleCountKey(catalog.slots.of(each));
     const { count } = decodeScheduleCount(find(key));

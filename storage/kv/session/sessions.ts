@@ -6,7 +6,6 @@
  * An expired session stays usable until an entry sweeps it, so execution depends only on the log. Changing a limit on
  * sessions, responses or sweeps changes the log format (N-6).
  */
-import { featureVersions } from '../../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../../base/brand.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { AtomicCommand, SessionRefusal } from '../model/command.ts';
@@ -29,6 +28,7 @@ import {
   encodeSession,
 } from '../model/session-record.ts';
 import { isCommittedBefore } from '../results/result-record.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** Responses kept per session, and so how far a request may be ahead of `ackedUpTo`. */
 const outstandingMax = 64;
@@ -99,7 +99,7 @@ export class Sessions {
     const writes = new Map<KeyText, RecordText | undefined>();
     if (this.#index.size >= this.#countMax) {
       const evicted =
-        clusterVersion >= featureVersions.fairSessionEviction
+        clusterVersion >= oldVersions.fairSessionEviction
           ? this.#index.oldestOfLargest()
           : this.#index.oldest();
       if (evicted !== undefined) this.#remove(evicted, writes);

@@ -11,7 +11,7 @@
  * Stored results have an allowance of their own (X-10): a deletion stores a result too, and must make room for data.
  */
 import type { DatabaseNumber } from '../../../base/brand.ts';
-import { featureVersions, resultAllowanceOf } from '../../../api/model/index.ts';
+import { resultAllowanceOf } from '../../../api/model/index.ts';
 import type { Quota, Refusal } from '../../../api/model/index.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { isBlobRecordKey } from '../blobs/blob-record.ts';
@@ -36,6 +36,7 @@ import {
 import type { CutRecord } from './record-size.ts';
 import { cutRecordAt, sizeOfRecord, sizeOfResult, slotOfRecord } from './record-size.ts';
 import { MapFork } from '../map-fork.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 /** Shares of the limit. The first is part of the log format (N-6). */
 const exactFrom = 1 / 2;
@@ -87,7 +88,7 @@ export class UsageLedger implements UsageReads {
     clusterVersion: number,
   ): Promise<UsageLedger> {
     const ledger = new UsageLedger(catalog);
-    if (clusterVersion < featureVersions.usage) return ledger;
+    if (clusterVersion < oldVersions.usage) return ledger;
     await forEachRecord(engine, usagePrefix, (key, record) => {
       const account = decodeAccount(wordAt(key, usagePrefix.length), record);
       ledger.#accounts.set(account.database, account);
@@ -179,7 +180,7 @@ export class UsageLedger implements UsageReads {
 
   /** Dates the data, in case the group must set its copy aside. Call only in an entry that has changed the account. */
   markCommitted(database: DatabaseNumber, now: number, version: number): void {
-    if (this.#catalog.directory.identity === undefined || version < featureVersions.lastCommitTimes)
+    if (this.#catalog.directory.identity === undefined || version < oldVersions.lastCommitTimes)
       return;
     const account = this.#accounts.get(database);
     if (account !== undefined) account.committedMs = Math.floor(now);
@@ -264,7 +265,7 @@ export class UsageLedger implements UsageReads {
     for (const key of writes.keys) {
       const start = end;
       end = writeEndAt(writes.bytes, start);
-      if (key.startsWith(idempotencyPrefix) && version >= featureVersions.fullQuotas) {
+      if (key.startsWith(idempotencyPrefix) && version >= oldVersions.fullQuotas) {
         this.#addResult(key, cutRecordAt(writes, start), findOld);
         continue;
       }

@@ -1,6 +1,5 @@
 /** The leader's task that measures limited databases for the ledger. Each scan holds one view, so it is exact. */
 import type { DatabaseNumber } from '../../../base/brand.ts';
-import { featureVersions } from '../../../api/model/index.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { RunningTask, Step } from '../../../base/scheduler.ts';
 import { CorruptionError, ViewEndedError } from '../../errors.ts';
@@ -10,6 +9,7 @@ import type { KvStateMachine } from '../state-machine.ts';
 import type { SweeperDeps } from '../sweeper.ts';
 import type { SizeView } from './size-scan.ts';
 import { SizeScan } from './size-scan.ts';
+import { oldVersions } from '../model/old-versions.ts';
 
 const intervalMs = 100;
 const damagePauseMs = 10_000;
@@ -114,7 +114,7 @@ export class QuotaKeeper {
         continue;
       const { added = 0, results } = usage.trackedSizeOf(database) ?? {};
       const mayHaveResults =
-        this.#machine.clusterVersion >= featureVersions.fullQuotas &&
+        this.#machine.clusterVersion >= oldVersions.fullQuotas &&
         this.#machine.findStored(metaIdempotencyKey) !== undefined;
       const { slot, space } = catalog.slots.addressOf(database);
       const scan = new SizeScan(slot, mayHaveResults ? space : undefined);

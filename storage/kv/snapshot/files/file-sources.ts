@@ -5,7 +5,6 @@
  * After any failure of this form, snapshots are sent as records for a while. Those need no links, leave out garbage,
  * and find and repair damage here.
  */
-import { featureVersions } from '../../../../api/model/index.ts';
 import type { LogIndex } from '../../../../base/brand.ts';
 import type { Clock } from '../../../../base/clock.ts';
 import { KvorumError } from '../../../../base/errors.ts';
@@ -21,6 +20,7 @@ import { bytesOfText, metaAppliedKey } from '../../model/keyspace.ts';
 import { sealChunk } from '../snapshot-format.ts';
 import { chunkBytesMax } from '../staging-sink.ts';
 import { FileLayout, filesPerHeader } from './file-layout.ts';
+import { oldVersions } from '../../model/old-versions.ts';
 
 const fallbackMs = 10 * 60_000;
 /** Beyond this, the live records arrive sooner than the files. */
@@ -62,7 +62,7 @@ export class FileSources {
     const { directory, clock, room } = this.#deps;
     const { engine } = directory;
     if (engine.linkFiles === undefined || engine.tableBytes === undefined) return undefined;
-    if (state.clusterVersion < featureVersions.fileSnapshots || state.engine.format !== 'checked')
+    if (state.clusterVersion < oldVersions.fileSnapshots || state.engine.format !== 'checked')
       return undefined;
     // On a full disk the checkpoint would wait.
     if (room?.isWaiting === true || room?.budget.pressure === 'full') return undefined;
@@ -82,7 +82,7 @@ export class FileSources {
         const isDue = !source.hasEnded && mark.index === meta.last.index;
         const links = isDue ? await directory.linkFiles?.(meta.id, onPinned) : undefined;
         if (links === undefined) return undefined;
-        const isDivided = state.clusterVersion >= featureVersions.dividedFileLists;
+        const isDivided = state.clusterVersion >= oldVersions.dividedFileLists;
         const headerCount = isDivided ? Math.ceil(links.files.length / filesPerHeader) : 1;
         const layout = new FileLayout({ meta, mark }, links.files, headerCount);
         return { links, files: this.#filesOf(links), layout };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { deadLetterBytesMax, encodeKey, versionstampAt } from '../../../../api/model/index.ts';
-import { featuresToMove } from '../../../../storage/kv/load/load-version.ts';
+import { versionOfRecords } from '../../../../storage/kv/load/load-version.ts';
 import { QueueCommit } from '../../../../storage/kv/queue/queue-commit.ts';
 import {
   deadLetterKey,
@@ -114,7 +114,7 @@ test('a summary with an account is valid, and goes only to a group of version 7'
   const account = { firstNumber: 1, bytes: 60, dropped: 4, droppedAt: 5000 };
   expect(decodeQueueSummary(record)).toMatchObject({ messages: 3, held: 2, account });
   expect(isQueueRecord(summaryKey, record)).toBe(true);
-  expect(featuresToMove(summaryKey, record)).toContain('sizedDeadLetters');
+  expect(versionOfRecords([[summaryKey, record]])).toBe(7);
   for (const wrong of ['1,2,3,4', '0 0 1 0 1,2,3', '0 0 1,2,3,4', '0 0 1 0 1,2,3,4 5'])
     expect(() => decodeQueueSummary(wrong)).toThrow('malformed');
 });
