@@ -47,7 +47,6 @@ import { touchesOfMutations } from './mutations/mutations.ts';
 import { definitionOf } from './commands/table.ts';
 import { everything, nothing, onlyJumps } from './touches/touches.ts';
 import { asLogIndex } from '../../base/brand.ts';
-import { oldVersions } from './model/old-versions.ts';
 
 /** An uploaded blob, and the entry that owns it. */
 export type StoredBlob = {
@@ -158,9 +157,7 @@ export abstract class StateQueries {
 
   /** If true, the database's further range deletions should wait. */
   mustAwaitReclaim(database: DatabaseNumber, isUser = false): boolean {
-    const isShared = this.state.clusterVersion >= oldVersions.usage;
-    const slot = isShared ? this.catalog.slots.of(database) : undefined;
-    return this.state.executor.deletedRanges.isBehind(slot, isUser);
+    return this.state.executor.deletedRanges.isBehind(this.catalog.slots.of(database), isUser);
   }
 
   /** Do not retain the result: installing a snapshot replaces it. */

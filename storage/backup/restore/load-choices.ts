@@ -47,7 +47,6 @@ export function chooseSource(
     database,
     floor: chooseFloor(state, database, { cluster, clock, group: plan.group }),
     withResults: hasAllResults(machine, header.database !== undefined),
-    batchesBlobs: true,
   };
 }
 

@@ -54,7 +54,6 @@ type Source = DatabaseAddress & {
   readonly withResults: boolean;
   readonly withQueues: boolean;
   readonly hold: Hold | undefined;
-  readonly batchesBlobs: boolean;
 };
 
 export type LoadOptions = {
@@ -64,8 +63,6 @@ export type LoadOptions = {
   readonly withQueues?: boolean;
   /** Takes the place of any hold that the database has. Needs `featureVersions.heldCopies`. */
   readonly hold?: Hold | undefined;
-  /** The target has `oldVersions.wholeBlobs`. Otherwise each chunk takes a step. */
-  readonly batchesBlobs?: boolean;
 };
 
 /** A load sends the kinds of these two tables in the order in which they stand here. */
@@ -90,7 +87,7 @@ const laterSteps: ByKind<
 export async function* readForLoad(
   machine: KvStateMachine,
   database: DatabaseNumber,
-  { floor, withResults = false, withQueues = true, hold, batchesBlobs = false }: LoadOptions = {},
+  { floor, withResults = false, withQueues = true, hold }: LoadOptions = {},
 ): AsyncGenerator<LoadPart> {
   const view = machine.openView();
   try {
@@ -102,7 +99,6 @@ export async function* readForLoad(
       withResults,
       withQueues,
       hold,
-      batchesBlobs,
       indexes: machine.indexes.of(address.slot),
       ...address,
     };
@@ -240,7 +236,7 @@ async function* readResults({
 }
 
 async function* readBlobs(source: Source): AsyncGenerator<LoadAction> {
-  const { machine, view, database, slot, batchesBlobs } = source;
+  const { machine, view, database, slot } = source;
   const [start, end] = [ownerKey(userDataPrefix(slot)), ownerKey(userDataPrefix(slotAfter(slot)))];
   let batch = { blobs: new Array<LoadedBlob>(), records: 0, bytes: 0 };
   for await (const page of pagesOf(view.scanStored({ start, end }), pageLimit)) {
@@ -249,7 +245,7 @@ async function* readBlobs(source: Source): AsyncGenerator<LoadAction> {
       const found = machine.findBlob(database, key);
       if (found === undefined) continue;
       const [records, bytes] = [1 + found.chunkCount, key.length + found.bytes];
-      if (!batchesBlobs || !fitsBatch(records, bytes)) {
+      if (!fitsBatch(records, bytes)) {
         const { expiresAt = 0 } = found.entry;
         let number = 0;
         for (const data of found.chunkCount === 0 ? [new Uint8Array()] : chunksOf(found, source))

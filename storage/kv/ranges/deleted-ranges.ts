@@ -61,13 +61,12 @@ export class DeletedRanges {
   }
 
   /** The slot's clients should wait with further deletions. The other half of its share is for those already proposed. */
-  isBehind(slot: Slot | undefined, isUser = false): boolean {
-    if (slot === undefined) return this.#tombstones.length >= tombstonesMax / 2;
+  isBehind(slot: Slot, isUser: boolean): boolean {
     // Users wait from a quarter on, which leaves room for the backend (U-4).
     return !this.canAdd(this.countOf(slot) * (isUser ? 1.5 : 0.5) + 1, slot);
   }
 
-  /** A new tombstone may split an older one, so each range needs two places. With `slot`, the limit is shared fairly. */
+  /** A new tombstone may split an older one, so each range needs two places. Cluster version 2 passes no `slot`, and has no shares. */
   canAdd(count: number, slot?: Slot): boolean {
     const total = this.#tombstones.length + 2 * count;
     if (slot === undefined) return total <= tombstonesMax;

@@ -9,7 +9,6 @@ import type { KvStateMachine } from '../state-machine.ts';
 import type { SweeperDeps } from '../sweeper.ts';
 import type { SizeView } from './size-scan.ts';
 import { SizeScan } from './size-scan.ts';
-import { oldVersions } from '../model/old-versions.ts';
 
 const intervalMs = 100;
 const damagePauseMs = 10_000;
@@ -113,9 +112,7 @@ export class QuotaKeeper {
       if (this.#proposed.has(database) || this.#scans.some((each) => each.database === database))
         continue;
       const { added = 0, results } = usage.trackedSizeOf(database) ?? {};
-      const mayHaveResults =
-        this.#machine.clusterVersion >= oldVersions.fullQuotas &&
-        this.#machine.findStored(metaIdempotencyKey) !== undefined;
+      const mayHaveResults = this.#machine.findStored(metaIdempotencyKey) !== undefined;
       const { slot, space } = catalog.slots.addressOf(database);
       const scan = new SizeScan(slot, mayHaveResults ? space : undefined);
       this.#scans.push({

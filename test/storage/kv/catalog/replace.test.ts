@@ -118,7 +118,7 @@ test.each([
   expect(await countOverdue(restored.machine, driven.now + 1000, database)).toBe(1);
   const chunks = [];
   for await (const { action } of readForLoad(restored.machine, database))
-    if (action.kind === 'blobChunk') chunks.push(...action.data);
+    if (action.kind === 'blobs') chunks.push(...Buffer.concat(action.blobs[0].chunks));
   expect(chunks).toEqual([byte]);
   const { slots } = restored.machine.catalog;
   for (const each of [0, database, fresh]) expect(slots.ownerOf(slots.of(each))).toBe(each);

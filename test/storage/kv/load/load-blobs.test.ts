@@ -13,7 +13,7 @@ async function open() {
   return driven;
 }
 
-async function actionsFor(blobs, { batchesBlobs = true, ...expiring } = {}) {
+async function actionsFor(blobs, expiring = {}) {
   const source = await open();
   for (const [number, chunks] of blobs.entries()) {
     const bytes = Buffer.concat(chunks).length;
@@ -21,8 +21,7 @@ async function actionsFor(blobs, { batchesBlobs = true, ...expiring } = {}) {
     source.commit({ kind: 'setBlob', key: keyOf(number), blob, bytes, ...expiring });
   }
   const actions = [{ kind: 'begin', name: 'copy' }];
-  for await (const { action } of readForLoad(source.machine, 0, { batchesBlobs }))
-    actions.push(action);
+  for await (const { action } of readForLoad(source.machine, 0)) actions.push(action);
   return actions;
 }
 

@@ -79,7 +79,7 @@ function send(target: DrivenMachine, step: number, action: LoadAction) {
 
 /** Returns the target, and the number of the publishing step. */
 async function stage() {
-  const target = await DrivenMachine.openOld();
+  const target = await DrivenMachine.open();
   const actions = [
     { kind: 'begin', name: 'copy' } as const,
     ...(await actionsOf(await openSource())),
@@ -89,7 +89,7 @@ async function stage() {
 }
 
 test('a load whose every response is lost once, across restarts, copies everything once', async () => {
-  const [source, target] = [await openSource(), await DrivenMachine.openOld()];
+  const [source, target] = [await openSource(), await DrivenMachine.open()];
   let calls = 0;
   const client = {
     loadDatabase: async ({ step, action }: { step: number; action: LoadAction }) => {
