@@ -1,36 +1,10 @@
 /**
- * The only messages of Kvorum that a program may parse. Releases 0.1.0 to 0.4.0 look for these words, and send no typed
- * reasons themselves, so never reword this file. Every other message may change.
+ * The only messages of Kvorum that a program may parse. The clients and commands of 0.6.0 look for these words, so
+ * never reword this file. Every other message may change.
  */
-import type { ErrorFacts, ErrorReason, StartingNode } from './errors.ts';
+import type { ErrorFacts, StartingNode } from './errors.ts';
 
 type Failure = ErrorFacts & { readonly message: string };
-
-// Failures that have a reason since release 0.5.0.
-
-export const callerWants = ', the caller wants ';
-export const wasRemoved = ' was removed from cluster ';
-export const wasSetBack = ' was set back to an older copy';
-export const withoutVote = '; but this node has no vote, so the voters decide';
-export const notJoined = 'has not joined its cluster';
-export const followsAnother = 'still follows another first group';
-export const changeCommitted = 'the change is committed';
-export const dataReplaced = 'the data is replaced';
-
-/** Reads the message only if the failure has no reason. */
-export function hasReason({ reason, message }: Failure, wanted: ErrorReason): boolean {
-  return (reason ?? parseReason(message)) === wanted;
-}
-
-function parseReason(message: string): ErrorReason | undefined {
-  if (message.startsWith(changeCommitted) || message.startsWith(dataReplaced)) return 'PARTLY_DONE';
-  if (message.includes(notJoined)) return 'GROUP_NOT_JOINED';
-  if (message.includes(followsAnother)) return 'FOLLOWS_ANOTHER';
-  if (message.includes(callerWants)) return 'MISDIRECTED';
-  if (message.includes(withoutVote)) return 'UNCONFIRMED';
-  if (message.includes(wasRemoved)) return 'REMOVED';
-  return message.includes(wasSetBack) ? 'ROLLED_BACK' : undefined;
-}
 
 export function describeStart({ name, waitsFor }: StartingNode): string {
   return `${name} is starting, and waits for ${waitsFor}`;
@@ -62,18 +36,11 @@ export function indexNamedBy(code: string | undefined, message: string): string 
     : undefined;
 }
 
-/** The released `kvorum/rate-limit` reads this refusal of an increment as "over the limit". */
-export const bigintOverflow = 'a bigint must stay between -(2^127 - 1) and 2^127 - 1';
-
 /** Begins a plain `TypeError`, as in Deno. The unstorage driver then stores a blob. */
 export const valueTooLarge = 'Value too large';
 
 export function saysValueTooLarge(message: string): boolean {
   return message.startsWith(valueTooLarge);
-}
-
-export function describeUnknownMutation(kind: number | undefined): string {
-  return `Invalid mutation kind or arguments: the kind ${kind} is unknown.`;
 }
 
 export function describeUnknownMethod(path: string): string {

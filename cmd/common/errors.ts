@@ -1,7 +1,7 @@
 /** Maps command failures to messages and exit codes. A message says what failed and what to do. */
 import { statusesOf } from '../../base/error-codes.ts';
 import { KvorumError, reasonOf } from '../../base/errors.ts';
-import { hasReason, startingNodeOf, withoutHeaderHint } from '../../base/pinned-messages.ts';
+import { startingNodeOf, withoutHeaderHint } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 
@@ -142,7 +142,7 @@ function describeKvorumError(error: KvorumError, options: FailureOptions): Failu
   }
   if (outcome === 'unknown' && exitCode !== exitCodes.corruption) {
     // Such a message says what is done, and what is left to do (Z-12).
-    const isExplained = code === 'GROUP_UNAVAILABLE' && hasReason(error, 'PARTLY_DONE');
+    const isExplained = code === 'GROUP_UNAVAILABLE' && error.reason === 'PARTLY_DONE';
     return {
       code,
       message: isExplained

@@ -1,8 +1,8 @@
 /** Actions of the `group` commands that change something. */
+import { KvorumError } from '../../base/errors.ts';
 import type { GroupsOverview } from '../../api/index.ts';
 import { pause } from '../../base/clock.ts';
 import { countOf } from '../../base/format.ts';
-import { hasReason } from '../../base/pinned-messages.ts';
 import { listSome } from '../../tools/doctor/index.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import type { Context } from '../common/context.ts';
@@ -40,7 +40,8 @@ export async function reconnectGroups(
       await client.groups.reconnect(groups);
       break;
     } catch (error) {
-      if (isLast || !(error instanceof Error && hasReason(error, 'FOLLOWS_ANOTHER'))) throw error;
+      if (isLast || !(error instanceof KvorumError && error.reason === 'FOLLOWS_ANOTHER'))
+        throw error;
     }
     if (attempt === 1) output.note('waiting until the groups no longer hear from another g1');
     await pause(clock, 2000);

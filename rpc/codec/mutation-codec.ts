@@ -2,7 +2,6 @@
 import { encodingOf, validateKey, valuedKinds, valuelessKinds } from '../../api/model/index.ts';
 import type { Bounds, Expiry, Mutation, Value } from '../../api/model/index.ts';
 import { isCount } from '../../base/brand.ts';
-import { describeUnknownMutation } from '../../base/pinned-messages.ts';
 import * as kvWire from '../../protos/gen/kv.ts';
 import { InvalidRequestError, limits } from '../../api/index.ts';
 import { requireCount, requireValid, requireWithin } from '../../api/wire/index.ts';
@@ -54,7 +53,10 @@ function decodeBounds({ sumMin: min, sumMax: max }: kvWire.Mutation): Bounds {
 /** A value is rejected rather than ignored: its sender expects it to be stored. */
 function decodeValueless(key: Uint8Array, wire: kvWire.Mutation): Mutation {
   const kind = valuelessKinds[wire.kind];
-  requireValid(kind !== undefined, () => describeUnknownMutation(wire.kind));
+  requireValid(
+    kind !== undefined,
+    () => `Invalid mutation kind or arguments: the kind ${wire.kind} is unknown.`,
+  );
   requireValid(!wire.value, () => `Invalid mutation kind or arguments: ${kind} takes no value.`);
   switch (kind) {
     case 'deleteRange':

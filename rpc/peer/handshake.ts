@@ -6,7 +6,6 @@
 import type { ClusterId, NodeId } from '../../base/brand.ts';
 import { isClusterId, isCount, isNodeId } from '../../base/brand.ts';
 import type { ErrorReason } from '../../base/errors.ts';
-import { callerWants, wasRemoved, wasSetBack } from '../../base/pinned-messages.ts';
 import type * as raftWire from '../../protos/gen/raft.ts';
 import { findOldRelease, latestClusterVersion } from '../../api/model/index.ts';
 import type { PeerStart, PeerStarts } from '../../storage/index.ts';
@@ -83,7 +82,7 @@ export class HandshakeChecker {
     }
     if (handshake.to !== context.nodeId) {
       // A host name may still resolve to an address that has changed hands.
-      const message = `this node is ${context.nodeId}${callerWants}${handshake.to}`;
+      const message = `this node is ${context.nodeId}, the caller wants ${handshake.to}`;
       return { reason: 'MISDIRECTED', message };
     }
     if (handshake.from === context.nodeId) {
@@ -93,7 +92,7 @@ export class HandshakeChecker {
     }
     // Unknown nodes are accepted: entries that have not arrived here yet may have added them.
     if (context.isRemoved(handshake.from)) {
-      const message = `the caller ${handshake.from}${wasRemoved}${context.clusterId}; it can rejoin only with an empty data directory`;
+      const message = `the caller ${handshake.from} was removed from cluster ${context.clusterId}; it can rejoin only with an empty data directory`;
       return { reason: 'REMOVED', message };
     }
     // This node's own version does not show that a peer is too old: a new node begins below the oldest.
@@ -118,7 +117,7 @@ export class HandshakeChecker {
       this.#remember(from, { ...seen, isRolledBack });
       const message =
         `this node has seen start ${seen.incarnation} of ${from}, but the caller reports start ${incarnation}; its ` +
-        `disk${wasSetBack}, so it must be removed and added as a new member`;
+        'disk was set back to an older copy, so it must be removed and added as a new member';
       return { reason: 'ROLLED_BACK', message };
     }
     this.#remember(from, { incarnation, startedAtMs, isRolledBack });

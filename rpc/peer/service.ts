@@ -18,7 +18,6 @@ import { asWallMs, isClusterId } from '../../base/brand.ts';
 import type { Timer } from '../../base/clock.ts';
 import { KvorumError, withFacts } from '../../base/errors.ts';
 import { startTimeout } from '../../base/timeouts.ts';
-import { withoutVote } from '../../base/pinned-messages.ts';
 import * as wire from '../../protos/gen/raft.ts';
 import type { PeerStarts } from '../../storage/index.ts';
 import { decodeDispatch, encodeDispatchEvents } from './codec/dispatch-codec.ts';
@@ -390,7 +389,9 @@ export class PeerService {
     if (rejection !== undefined) {
       // A learner or replica may itself be wrong: all voters may have been set back.
       const isDoubtful = disownsCaller(rejection) && cluster.hasVote?.() === false;
-      const error = new PeerRefusedError(rejection.message + (isDoubtful ? withoutVote : ''));
+      const error = new PeerRefusedError(
+        rejection.message + (isDoubtful ? '; but this node has no vote, so the voters decide' : ''),
+      );
       throw withFacts(error, { reason: isDoubtful ? 'UNCONFIRMED' : rejection.reason });
     }
     const accept = (): void => {

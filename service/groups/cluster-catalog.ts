@@ -9,7 +9,6 @@ import {
 import type { LoadCommand, LoadPlace, Replacement } from '../../api/model/index.ts';
 import type { DatabaseNumber, MonotonicMs } from '../../base/brand.ts';
 import { ignoreFailure, reasonOf } from '../../base/errors.ts';
-import { dataReplaced } from '../../base/pinned-messages.ts';
 import { notJoinedError } from './routing.ts';
 import {
   changesKeyRing,
@@ -276,7 +275,7 @@ export class ClusterCatalog {
     await this.write({ kind: 'dropDatabase', id: copyId }, deadline).catch((error: unknown) => {
       ignoreFailure(error);
       throw GroupUnavailableError.partlyDone(
-        `${dataReplaced}, but the emptied copy may still exist; drop it: ${reasonOf(error)}`,
+        `the data is replaced, but the emptied copy may still exist; drop it: ${reasonOf(error)}`,
       );
     });
     return done;

@@ -2,7 +2,6 @@
 import { NoLeaderError } from '../../api/index.ts';
 import { awaitsRestore, generationOf, type groupWire as wire } from '../../storage/index.ts';
 import type { GroupContext } from './context.ts';
-import { notJoined } from '../../base/pinned-messages.ts';
 import { withFacts } from '../../base/errors.ts';
 
 export type Whereabouts =
@@ -13,7 +12,7 @@ export type Whereabouts =
   | { readonly kind: 'fenced'; readonly reason: string; readonly group?: undefined }
   | { readonly kind: 'elsewhere'; readonly group: wire.Group };
 
-const notJoinedText = `this group ${notJoined} yet`;
+const notJoinedText = 'this group has not joined its cluster yet';
 
 export function notJoinedError(): NoLeaderError {
   return withFacts(new NoLeaderError(notJoinedText), { reason: 'GROUP_NOT_JOINED' });

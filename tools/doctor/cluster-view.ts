@@ -1,6 +1,5 @@
 /** Combines every member's status into one view of the cluster. Only a leader of the highest term counts. */
 import { KvorumError, reasonOf } from '../../base/errors.ts';
-import { hasReason } from '../../base/pinned-messages.ts';
 import { locateMember } from '../../net/index.ts';
 import { ownImpairment, silentMsMax } from '../../api/index.ts';
 import type { Impairment, MemberStatus, NodeStatus, MemberRole } from '../../api/index.ts';
@@ -200,7 +199,7 @@ function isAuthError(error: unknown): error is KvorumError {
 /** True if the node is not simply down: the TLS handshake failed, the server is not Kvorum, or its group waits to join. */
 function isConnectionError(error: unknown): error is KvorumError {
   if (!(error instanceof KvorumError)) return false;
-  if (hasReason(error, 'GROUP_NOT_JOINED') || error.code === 'OVERLOADED') return true;
+  if (error.reason === 'GROUP_NOT_JOINED' || error.code === 'OVERLOADED') return true;
   if (error.code === 'GRPC' || error.code === 'UPGRADE_REQUIRED') return !error.retryable;
   return error.code === 'HANDSHAKE_FAILED';
 }

@@ -7,7 +7,6 @@ import {
 } from '../../../api/index.ts';
 import type { Term } from '../../../base/brand.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
-import { changeCommitted } from '../../../base/pinned-messages.ts';
 import {
   awaitsRestore,
   changesKeyRing,
@@ -95,7 +94,7 @@ export class DatabaseAdmin {
         ignoreFailure(error);
         if (command.kind === 'createToken') return;
         throw GroupUnavailableError.partlyDone(
-          `${changeCommitted}, but other groups may not have applied it; repeat the command to confirm that`,
+          'the change is committed, but other groups may not have applied it; repeat the command to confirm that',
         );
       });
     const after = machine.catalog.directory.locationOf(database ?? 0);

@@ -3,7 +3,6 @@ import { GroupNotFoundError, GroupUnavailableError, NoLeaderError } from '../../
 import { asMonotonicMs, type MonotonicMs, type Term } from '../../../base/brand.ts';
 import { ignoreFailure } from '../../../base/errors.ts';
 import { invariant } from '../../../base/invariant.ts';
-import { changeCommitted } from '../../../base/pinned-messages.ts';
 import { generationOf, ownedEpochOf, type groupWire as wire } from '../../../storage/index.ts';
 import type { GroupContext } from '../context.ts';
 import type { GroupLinks } from '../links.ts';
@@ -120,11 +119,13 @@ export class DirectoryWriter {
       }),
     );
     if (context.isolationReason !== '')
-      throw GroupUnavailableError.partlyDone(`${changeCommitted}, but ${context.isolationReason}`);
+      throw GroupUnavailableError.partlyDone(
+        `the change is committed, but ${context.isolationReason}`,
+      );
     const names = lagging.flat().join(', ');
     if (names !== '')
       throw GroupUnavailableError.partlyDone(
-        `${changeCommitted}, but these groups have not applied it: ${names}. They will when they reach the first group; repeat the command to confirm that`,
+        `the change is committed, but these groups have not applied it: ${names}. They will when they reach the first group; repeat the command to confirm that`,
       );
   }
 }

@@ -2,7 +2,7 @@
 import { GroupConflictError } from '../../../api/index.ts';
 import type { DatabaseNumber, MonotonicMs } from '../../../base/brand.ts';
 import { withFacts } from '../../../base/errors.ts';
-import { followsAnother, stopAdvice } from '../../../base/pinned-messages.ts';
+import { stopAdvice } from '../../../base/pinned-messages.ts';
 import { generationOf, hasWritten, type groupWire as wire } from '../../../storage/index.ts';
 import type { GroupContext } from '../context.ts';
 import { mergeDirectory } from './directory-merge.ts';
@@ -202,7 +202,7 @@ export class Reconnection {
     if (follows !== '' && follows !== this.#context.deps.clusterId)
       throw withFacts(
         new GroupConflictError(
-          `group ${name} ${followsAnother}; ${stopAdvice.followed}, and wait 10 s`,
+          `group ${name} still follows another first group; ${stopAdvice.followed}, and wait 10 s`,
         ),
         { reason: 'FOLLOWS_ANOTHER' },
       );

@@ -10,7 +10,6 @@ import {
   type Numeric,
 } from '../model/value-codec.ts';
 import { deadlineOf, readBytesMax, tooMuchToSum, type Commit } from './mutation-effects.ts';
-import { bigintOverflow } from '../../../base/pinned-messages.ts';
 
 /** Keeps the results of a thousand increments small enough to store for a retry. */
 const bigintMax = 2n ** 127n - 1n;
@@ -69,10 +68,10 @@ function add(stored: Value | undefined, increment: Increment): Value | string | 
       ? { bytes: writeU64(sum), encoding: 'le64' }
       : 'a KvU64 must stay between 0 and 2^64 - 1';
   }
-  // Deployed clients of `kvorum/rate-limit` rely on this range.
+  // Replay must refuse the same sums, so this range never changes.
   return sum >= -bigintMax && sum <= bigintMax
     ? { bytes: writeNumeric(sum), encoding: 'v8' }
-    : bigintOverflow;
+    : 'a bigint must stay between -(2^127 - 1) and 2^127 - 1';
 }
 
 function boundOf(bytes: Uint8Array | undefined, none: number): Numeric | undefined {
