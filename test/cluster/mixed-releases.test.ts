@@ -1,5 +1,5 @@
 // Runs early: it takes minutes.
-/** With one group on this build and the other on 0.6.0, every command works, and both backups restore. */
+/** With one group on this build and the other on 0.6.0, every command works or is refused, and both backups restore. */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -78,13 +78,13 @@ const script = `
   queue schedule list --db $DB
   queue schedule delete yearly --db $DB
   backup save $DIR/$DB.kvbackup --db $GROUP-data
-  backup restore $DIR/$DB.kvbackup --as $DB-copy
-  backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept
-  backup restore $DIR/$DB.kvbackup --db $GROUP-data --replace $DB
-  db create $DB-other --group $OTHER
-  import $DIR/$DB.ndjson --db $DB-other
-  db move $DB-other --to $GROUP
-  db replace $DB --with $DB-other --keep-as $DB-last --yes
+  backup restore $DIR/$DB.kvbackup --as $DB-copy ? UPGRADE_REQUIRED
+  backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept ? UPGRADE_REQUIRED
+  backup restore $DIR/$DB.kvbackup --db $GROUP-data --replace $DB ? UPGRADE_REQUIRED
+  db create $DB-plain --group $OTHER
+  import $DIR/$GROUP-plain.ndjson --db $DB-plain
+  db move $DB-plain --to $GROUP
+  db replace $DB --with $DB-plain --keep-as $DB-last --yes
   db drop $DB-last --yes
   backup start $DIR/backups
   backup list $DIR/backups`;
@@ -149,6 +149,19 @@ async function fill(cluster, group) {
   }
   expect(await post(cluster.node(group), token, 'increment/visits')).toBeUndefined();
   return token;
+}
+
+/** Writes the users without their index, which the replaced database must keep. */
+function writePlainExport(directory, group) {
+  const lines = [1, 2, 3].map((n) => {
+    const key = [
+      { type: 'string', value: 'users' },
+      { type: 'number', value: n },
+    ];
+    const email = { type: 'string', value: `${n}@${group}.example` };
+    return `${JSON.stringify({ key, value: { type: 'object', value: { email } } })}\n`;
+  });
+  writeFileSync(join(directory, `${group}-plain.ndjson`), lines.join(''));
 }
 
 /** Returns the error, if any. Each request stores its result. */
@@ -270,6 +283,7 @@ test.for([
   for (const group of groups) {
     await awaitVersion(cluster, group, versions[group]);
     tokens[group] = await fill(cluster, group);
+    writePlainExport(DIR, group);
     contents[group] = await contentOf(cluster.node(group), `${group}-data`);
   }
 

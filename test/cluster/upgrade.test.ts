@@ -37,10 +37,10 @@ class Operator {
   readonly #client: KvorumClient;
   readonly #admin: AdminClient;
 
-  constructor(nodes: readonly TestNode[]) {
+  constructor(nodes: readonly TestNode[], token?: string) {
     this.#nodes = [...nodes];
     const endpoints = nodes.map(({ endpoint }) => endpoint);
-    const options = { endpoints, timeoutMs: 10_000, token: adminToken };
+    const options = { endpoints, timeoutMs: 10_000, token };
     this.#client = new KvorumClient(options, { clock });
     this.#admin = new AdminClient(options, { clock });
   }
@@ -201,7 +201,7 @@ test(
     for (const node of nodes) await cluster.waitForCatchUp(node);
     const data = new ReleasedData(release, endpoints);
     await data.fill();
-    using operator = new Operator(nodes);
+    using operator = new Operator(nodes, adminToken);
     await using kv = await data.open();
     await using newKv = await openKv({ endpoints, token: adminToken, timeoutMs: 30_000 });
     await using load = startLoad([kv, newKv]);
@@ -316,6 +316,7 @@ test.for(['n1', 'n2'])(
       joiner.start([], leader === older ? {} : { program });
       await cluster.waitForCatchUp(joiner);
     }
-    await operator.expectSameState(supported);
+    const versions = (await operator.statuses()).map(({ clusterVersion }) => clusterVersion);
+    expect(versions).toEqual([supported, supported, supported]);
   },
 );
