@@ -187,7 +187,7 @@ async function verifyChat(kv) {
     ...[4, 5].map((at) => send(at).commit()),
   ]);
   expect(results.map(({ ok }) => ok)).toEqual([true, true, true, false, true, true]);
-  const stamps = results.flatMap((result) => (result.ok ? [result.versionstamp] : []));
+  const stamps: string[] = results.flatMap((result) => (result.ok ? [result.versionstamp] : []));
   expect([...new Set(stamps)].toSorted()).toEqual(stamps);
   await Promise.all([0, 1, 2, 4, 5, 'last'].map((part) => kv.delete(['chat', part])));
 }

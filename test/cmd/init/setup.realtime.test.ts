@@ -478,8 +478,9 @@ test.each([
 
 test('install.sh --stop-all stops the nodes of all groups before it starts one, and only once', async () => {
   await kvorum('init', 'a.invalid,b.invalid', '--groups=2');
+  const stubs = versionStubs(5, '0.5.0');
   const run = () =>
-    runInstall('--upgrade --stop-all archive', versionStubs(5, '0.5.0'))
+    runInstall('--upgrade --stop-all archive', stubs)
       .match(/^n\d: (?:stopping|restarting)|^\d$/gm)
       ?.join(', ');
   expect(run()).toBe('n1: stopping, n2: stopping, n1: restarting, n2: restarting, 0');
