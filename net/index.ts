@@ -8,7 +8,6 @@
  * - grpc/: the gRPC server and client on top of http2/
  */
 export type { CallEnd, CallHandler } from './grpc/call.ts';
-export { endFromTrailers } from './grpc/call-status.ts';
 export { Connection } from './grpc/client-connection.ts';
 export type {
   ClientConnection,
@@ -39,7 +38,6 @@ export {
   PeerProtocolError,
 } from './socket/errors.ts';
 export type { Admit, Refuse, ResponseHead, Exchange, ExchangeHead } from './socket/exchange.ts';
-export { GrowingBuffer } from './socket/growing-buffer.ts';
 export { localLedger } from './socket/ledger.ts';
 export type { LoadLedger } from './socket/ledger.ts';
 export { Listener } from './socket/listener.ts';

@@ -24,7 +24,6 @@ export { InProcessServer } from './grpc/in-process-server.ts';
 export { KvService } from './grpc/kv-service.ts';
 export { QueueService } from './grpc/queue-service.ts';
 export { KvorumServer } from './grpc/server.ts';
-export type { GrpcServerKind } from './grpc/server.ts';
 export { bytesOfMessage } from './grpc/stream-writer.ts';
 export { WatchService } from './grpc/watch-service.ts';
 export { withMetrics } from './http/metrics-route.ts';

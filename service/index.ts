@@ -79,5 +79,4 @@ export { Groups } from './groups/groups.ts';
 export { isRequestCode } from './groups/links.ts';
 export type { CallGroupNode } from './groups/links.ts';
 export { readsOfRanges, Validation } from './kv/validation.ts';
-export { awaitClusterVersion } from './kv/version-gate.ts';
 export { planRestore } from './groups/recovery/restore-plan.ts';

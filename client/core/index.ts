@@ -6,25 +6,16 @@
  * and got no response has an unknown outcome, and is resent only if it is idempotent: a read, or a write in a session.
  */
 export { AdminClient } from './admin/admin-client.ts';
-export { backoffMsMax, firstBackoffMs } from './attempt.ts';
-export { streamBackup } from './streams/backup-stream.ts';
 export type { BackupRequest } from './streams/backup-stream.ts';
 export { BlobClient } from './blob-client.ts';
 export type { BlobPart } from './blob-client.ts';
-export {
-  deadlineError,
-  httpError,
-  isBareRefusal,
-  isNonGrpcServer,
-  statusError,
-} from './call-failures.ts';
+export { deadlineError, httpError, isBareRefusal, statusError } from './call-failures.ts';
 export { SigningKeyClient } from './admin/signing-key-client.ts';
 export { CatalogClient } from './admin/catalog-client.ts';
 export type { DatabaseEntry, TokenEntry } from './admin/catalog-client.ts';
 export { followChanges } from './streams/changes.ts';
 export type { ChangesEvent, KeyRange } from './streams/changes.ts';
 export { Channel } from '../transport/channel.ts';
-export type { ChannelOptions } from '../transport/channel.ts';
 export type { ClientChannel } from './transport.ts';
 export { KvorumClient } from '../transport/client.ts';
 export type { KvorumClientOptions } from '../transport/client.ts';
@@ -61,11 +52,7 @@ export type { QueueMessage } from './queue/listen-call.ts';
 export type { ReadOptions } from './reads.ts';
 export { mayResume } from './streams/resumable-stream.ts';
 export { askIsReadOnly } from './admin/rights.ts';
-export type { CallOptions } from './router.ts';
-export type { ClientSession } from './session.ts';
 export { findRoute } from '../transport/url-route.ts';
-export type { NoRoute, Route } from '../transport/url-route.ts';
 export { watchKeys } from './streams/watch.ts';
-export { isWebEndpoint } from '../transport/web-connection.ts';
 export { ContinuousBackupClient } from './admin/continuous-backup-client.ts';
 export { Connection } from './connection.ts';

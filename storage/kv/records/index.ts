@@ -1,3 +1,3 @@
 /** The table of record kinds, for tools that must not load the state machine. */
-export { kindOf, recordKinds } from './kinds.ts';
+export { recordKinds } from './kinds.ts';
 export type { ByKind } from './kinds.ts';

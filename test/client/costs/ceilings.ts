@@ -7,7 +7,7 @@ type Ceiling = Record<ClientName, readonly [roundTrips: number, entries: number]
 /** How much the client's work may grow with ten times the calls. */
 const growthMax = 13;
 
-export const ceilings: Record<IdiomName, Ceiling> = {
+const ceilings: Record<IdiomName, Ceiling> = {
   'a chat, all at once': { main: [3, 202], web: [1, 200] },
   'a chat at a steady rate': { main: [21, 102], web: [21, 100] },
   // Commits that have waited for a get leave together, and need another session.

@@ -25,7 +25,7 @@ import type { Target } from './session/types.ts';
 const openDatabasesMax = 32;
 
 /** The clients of one database. They connect on demand, and belong to the backend: do not close or keep them. */
-export type Database = {
+type Database = {
   readonly kv: KvorumClient;
   readonly queues: QueueCalls;
   readonly salvage?: ReturnType<typeof salvageOf>;
