@@ -27,12 +27,9 @@ class EarlyFirst extends BaseSequencer {
 }
 
 const suffixed = (suffix: string): string => `test/**/*.${suffix}.test.ts`;
-const processes = [
-  'test/{cluster,clients,deploy,frameworks,interop}/**/*.test.ts',
-  suffixed('{browser,realtime}'),
-];
+const processes = ['test/system/**/*.test.ts', suffixed('{browser,realtime}')];
 const otherTiers = suffixed('{slow,alone,long}');
-const smoke = 'test/cluster/smoke.test.ts';
+const smoke = 'test/system/cluster/smoke.test.ts';
 const image = 'test/image/*.test.ts';
 const platforms = 'test/platforms/*.test.ts';
 const hosts = 'test/hosts/*.test.ts';

@@ -1,6 +1,6 @@
 /**
  * The types of `Deno.Kv` with Kvorum's extensions. Every extension is optional or a new method, so code written for
- * Deno's types compiles with these; test/clients/install/package.test.ts checks that.
+ * Deno's types compiles with these; test/system/clients/install/package.test.ts checks that.
  */
 
 /** One part of a key. The only valid symbol is `Kv.commitVersionstamp()`, as the last part of a key being set. */

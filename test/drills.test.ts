@@ -35,7 +35,7 @@ function findUndrilled(
 }
 
 test('every procedure has "sh drill" blocks, and a test that calls drill() with its section', () => {
-  const drilled = ['cluster', 'support/cluster'].flatMap((folder) => {
+  const drilled = ['system/cluster', 'support/cluster'].flatMap((folder) => {
     const path = join(import.meta.dirname, folder);
     return readdirSync(path, { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))

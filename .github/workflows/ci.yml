@@ -69,4 +69,4 @@ jobs:
           node-version: 26
       # This builds Kvorum.
       - run: npm ci
-      - run: npx vitest run --project processes test/cluster/development.test.ts
+      - run: npx vitest run --project processes test/system/cluster/development.test.ts

@@ -53,7 +53,7 @@ export function nodeConfig(
   return `# \`kvorum start --help\` lists all settings.\n${stringify(settings)}`;
 }
 
-/** deploy/systemd/kvorum.service is generated from this; see test/deploy/systemd.test.ts. */
+/** deploy/systemd/kvorum.service is generated from this; see test/system/deploy/systemd.test.ts. */
 export const systemdUnit = `[Unit]
 Description=Kvorum node
 Wants=network-online.target

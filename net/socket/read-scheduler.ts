@@ -14,7 +14,7 @@ import { FairQueue } from '../../base/fair-queue.ts';
 
 /**
  * About 2 ms of work. A read is interrupted only after this many of its own, so a turn starts fewer than twice as many.
- * A lower value lengthens the queue for all clients during a flood (test/cluster/bad-input/http-floods.alone.test.ts).
+ * A lower value lengthens the queue for all clients during a flood (test/system/cluster/bad-input/http-floods.alone.test.ts).
  */
 export const requestsPerTurn = 128;
 /** In a row. More would let a flood of TLS handshakes take the thread from connected clients. */

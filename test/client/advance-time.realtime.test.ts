@@ -1,4 +1,4 @@
-/** The time of `:memory:`. test/frameworks/runners.test.ts has the fakes of each test runner. */
+/** The time of `:memory:`. test/system/frameworks/runners.test.ts has the fakes of each test runner. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openKv, type Kv } from '../../client/index.ts';

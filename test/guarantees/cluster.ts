@@ -5,7 +5,7 @@ import { get } from 'node:https';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { planJoiningNode } from '../../tools/launcher/index.ts';
-import { root } from '../clients/client-process.ts';
+import { root } from '../system/clients/client-process.ts';
 import { TestNode, waitFor } from '../support/cluster/cluster-process.ts';
 import { GroupCluster } from '../support/cluster/group-cluster.ts';
 import { tlsFiles } from '../support/cluster/kv-cluster.ts';

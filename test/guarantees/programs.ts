@@ -3,7 +3,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { onTestFailed } from 'vitest';
-import { startClient } from '../clients/client-process.ts';
+import { startClient } from '../system/clients/client-process.ts';
 import { certificateFile } from '../support/cluster/kv-cluster.ts';
 import { build } from './cluster.ts';
 import { guaranteesOf, type Situation } from './exceptions.ts';

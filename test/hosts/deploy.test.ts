@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { denoPath, root } from '../clients/client-process.ts';
+import { denoPath, root } from '../system/clients/client-process.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 import { Hosts, install, s3Endpoint } from './hosts.ts';
 

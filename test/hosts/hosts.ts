@@ -6,7 +6,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { buildArchive } from '../clients/install/archive.ts';
+import { buildArchive } from '../system/clients/install/archive.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 
 const script = join(import.meta.dirname, 'hosts.sh');

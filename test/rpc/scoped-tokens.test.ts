@@ -472,7 +472,7 @@ describe('expiry', () => {
     const streams = [
       await call('brief', kvMethods.Watch, { keys: [own] }),
       await call('brief', kvMethods.Changes, { prefix: key('users') }),
-      await call('brief', queueMethods.Listen, { subscribe: {} } as never),
+      await call('brief', queueMethods.Listen, { subscribe: {} }),
     ];
     const connect = collect(
       await open('brief', 'POST', '/v2/watch', encodeWatch({ keys: [{ key: own }] })),

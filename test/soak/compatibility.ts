@@ -1,8 +1,8 @@
 /** Runs the compatibility cases of Deno and `@deno/kv` against their own databases and, given a URL, against Kvorum. */
 import { Command } from 'commander';
-import { clusterClients } from '../clients/case.ts';
-import { runCatalog } from '../clients/outcomes.ts';
-import type { Outcomes } from '../clients/outcomes.ts';
+import { clusterClients } from '../system/clients/case.ts';
+import { runCatalog } from '../system/clients/outcomes.ts';
+import type { Outcomes } from '../system/clients/outcomes.ts';
 import { fail, print } from '../../scripts/lib/report.ts';
 
 function failuresOf(target: string, outcomes: Outcomes): readonly string[] {

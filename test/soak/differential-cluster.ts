@@ -1,6 +1,6 @@
 /** Compares Deno's own database with a local cluster: concurrent streams of random operations, each with its own seed and database. */
 import { Command } from 'commander';
-import { runStreams } from '../clients/differential/streams.ts';
+import { runStreams } from '../system/clients/differential/streams.ts';
 import { slowElections, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { elapsedSince, fail, print } from '../../scripts/lib/report.ts';
 import { integer } from '../../scripts/lib/runner.ts';

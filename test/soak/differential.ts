@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { buildRoot } from '../../tools/launcher/index.ts';
 import { delegateTo } from '../../scripts/lib/runner.ts';
 
-const main = join(buildRoot, '../test/clients/differential/differential-main.ts');
+const main = join(buildRoot, '../test/system/clients/differential/differential-main.ts');
 const denoArgs = ['run', '-A', '--unstable-kv', '--no-remote', '--no-config', main];
 
 export const { command } = delegateTo(() => {

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
-import { clients } from '../clients/case.ts';
-import type { Client } from '../clients/case.ts';
-import { InteractiveClient } from '../clients/dialogue/interactive-client.ts';
+import { clients } from '../system/clients/case.ts';
+import type { Client } from '../system/clients/case.ts';
+import { InteractiveClient } from '../system/clients/dialogue/interactive-client.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../support/cluster/kv-cluster.ts';
 import { MetadataServer } from '../support/net/metadata-server.ts';

@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
-import { isMissing } from '../interop/tools.ts';
+import { isMissing } from '../system/interop/tools.ts';
 
 const [accessKey, secretKey] = ['test-access-key', 'test-secret-key'];
 

@@ -73,7 +73,7 @@ test('a body is read in chunks of any size, and one that is cut short fails', as
   const property = fc.property(...inputs, async (messages, code, message, size, cut) => {
     const body = Buffer.concat([...messages.map(frameOf), failureResponse({ code, message }).body]);
     expect(await read(body, size + 1)).toEqual([
-      ...messages.map((bytes) => Array.from(bytes)),
+      ...messages.map((each) => Array.from(each)),
       code,
       message,
     ]);

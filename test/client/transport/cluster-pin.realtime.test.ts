@@ -208,9 +208,9 @@ async function connect(pin: ClusterPin, { endpoint }: { endpoint: string }): Pro
   }
 }
 
-describe('a server that does not report its cluster', () => {
-  const refusing = () => ({ 'grpc-status': '16' });
+const refusing = () => ({ 'grpc-status': '16' });
 
+describe('a server that does not report its cluster', () => {
   test('is used if it is configured, but cannot vouch for an advertised node', async () => {
     const [proxy, advertised] = [await startServer(refusing), await startNode(theirs)];
     const pin = new ClusterPin([proxy.endpoint]);

@@ -1,4 +1,4 @@
-/** Tests what `chaos` rejects before it starts. Full runs are in test/cluster/faults/chaos.long.test.ts. */
+/** Tests what `chaos` rejects before it starts. Full runs are in test/system/cluster/faults/chaos.long.test.ts. */
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';

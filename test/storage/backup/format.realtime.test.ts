@@ -29,7 +29,7 @@ import {
   records,
   streamOf,
 } from './samples.ts';
-import { isMissing } from '../../interop/tools.ts';
+import { isMissing } from '../../system/interop/tools.ts';
 
 const golden = (name: string) => join(import.meta.dirname, 'golden', name);
 const [recipient = '', identity = ''] =

@@ -1,7 +1,7 @@
 /** Real clusters that serve KV Connect, returned once every node accepts the token. */
 import { join } from 'node:path';
-import { root } from '../../clients/client-process.ts';
-import type { Target } from '../../clients/client-process.ts';
+import { root } from '../../system/clients/client-process.ts';
+import type { Target } from '../../system/clients/client-process.ts';
 import { TestCluster, waitFor } from './cluster-process.ts';
 import type { ClusterOptions } from './cluster-process.ts';
 import { postMetadata } from '../net/connect-requests.ts';

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { expect } from 'vitest';
-import { root } from '../../clients/client-process.ts';
+import { root } from '../../system/clients/client-process.ts';
 import { waitFor } from '../wait-for.ts';
 
 type Step = { readonly command: string; readonly key?: string; readonly shown: string };

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { denoPath, root } from '../../clients/client-process.ts';
+import { denoPath, root } from '../../system/clients/client-process.ts';
 import { program } from '../cluster/cluster-process.ts';
 import { freePorts } from '../free-ports.ts';
 import { findBlocks, readSections, toLines } from '../manual.ts';

@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { SystemClock } from '../../../../base/system.ts';
 import { connectToCluster } from '../../../../tools/console/index.ts';
-import { root } from '../../../clients/client-process.ts';
+import { root } from '../../../system/clients/client-process.ts';
 import { runCommand } from '../../../cmd/run-command.ts';
 import { TestCluster } from '../../../support/cluster/cluster-process.ts';
 import { makeKey, signClaims } from '../../../support/signing.ts';

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
-import { denoPath, root } from '../../../clients/client-process.ts';
+import { denoPath, root } from '../../../system/clients/client-process.ts';
 import { freePorts } from '../../../support/free-ports.ts';
 import { findWorkerd } from '../../../support/runtimes.ts';
 import { waitFor } from '../../../support/wait-for.ts';
