@@ -17,7 +17,7 @@ import { afterSilence, type LinkPace } from '../core/link-pace.ts';
 import type { TokenSource } from '../core/token-source.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { Link, type Dial } from './link.ts';
-import { findTooOld, statusPaths } from './old-nodes.ts';
+import { statusPaths } from './old-nodes.ts';
 import { pipelineTagOf } from './pipeline-codec.ts';
 import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
 import type { KvorumCallError } from '../core/errors.ts';
@@ -250,7 +250,7 @@ export class Channel implements ClientChannel {
   }
 
   #findTooOld(): KvorumCallError | undefined {
-    return findTooOld(this.endpoint, this.#pin?.versions.get(this.endpoint));
+    return this.#pin?.findTooOld(this.endpoint);
   }
 
   #unsentError(): KvorumCallError {

@@ -9,11 +9,12 @@ import { ConnectError, Connection } from '../../net/index.ts';
 import type { CallEnd, ConnectionOptions, Field } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import { factsOf } from '../../base/errors.ts';
+import type { KvorumCallError } from '../core/errors.ts';
 import { describeUnknownMethod } from '../../base/pinned-messages.ts';
 import { IdentifyResponse } from '../../protos/gen/kv.ts';
 import { isNonGrpcServer, toCallError } from '../core/call-failures.ts';
 import { Generations, type GenerationReport } from './generations.ts';
-import { withoutIdentify, type Versions } from './old-nodes.ts';
+import { findTooOld, withoutIdentify, type Versions } from './old-nodes.ts';
 import { mayDial } from './permission.ts';
 
 /** The endpoint belongs to another cluster, or does not report its cluster. */
@@ -52,6 +53,14 @@ export class ClusterPin {
     this.#configured = new Set(endpoints);
     this.#options = options;
     this.#pinned = options.known;
+  }
+
+  /** The refusal is final only once all configured endpoints are known to be too old. */
+  findTooOld(endpoint: string): KvorumCallError | undefined {
+    const hasOthers = [...this.#configured].some(
+      (other) => other !== endpoint && findTooOld(other, this.versions.get(other)) === undefined,
+    );
+    return findTooOld(endpoint, this.versions.get(endpoint), hasOthers);
   }
 
   /** Pins another thread to the same cluster, once a node has reported it. */

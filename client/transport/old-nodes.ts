@@ -19,10 +19,11 @@ export const statusPaths: ReadonlySet<string> = new Set([
   adminMethods.ListGroups.path,
 ]);
 
-/** Returns the refusal, if the client must not use the node. */
+/** Returns the refusal, if the client must not use the node. With `hasOthers`, another endpoint may serve the call. */
 export function findTooOld(
   endpoint: string,
   versions: Versions | undefined,
+  hasOthers = false,
 ): KvorumCallError | undefined {
   if (versions === undefined) return undefined;
   const version = Math.max(versions.clusterVersion, versions.latestClusterVersion);
@@ -30,8 +31,8 @@ export function findTooOld(
   if (message === undefined) return undefined;
   return new KvorumCallError(message, {
     code: 'UPGRADE_REQUIRED',
-    // A new or wiped node of 0.6.0 reports this version until the node has caught up.
-    retryable: version === firstClusterVersion,
+    // A new or wiped node of 0.6.0 begins at the first version, and reports each later one while it replays the log.
+    retryable: hasOthers || version === firstClusterVersion,
     outcome: 'not-applied',
     grpcCode: grpcCodes.FAILED_PRECONDITION,
     endpoint,

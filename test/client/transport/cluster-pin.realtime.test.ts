@@ -255,6 +255,16 @@ describe('a node before 0.6.0', () => {
     },
   );
 
+  test('ends a call only once every endpoint has refused, because a node may be replaying an old log', async () => {
+    const old = () => ({ clusterVersion: 5 });
+    const [replaying, other] = [await startServer(old), await startServer(old)];
+    const current = await startServer(() => ({ clusterVersion: 6 }));
+    expect(await open([replaying.endpoint, current.endpoint]).client.catalog.tokens()).toEqual([]);
+    await expect(
+      open([replaying.endpoint, other.endpoint]).client.catalog.tokens(),
+    ).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED', retryable: false });
+  });
+
   test.each([
     ['a node of 0.6.0 that catches up', [{ clusterVersion: 1 }, { clusterVersion: 6 }]],
     ['a later node that only replays', [{ clusterVersion: 5, latestClusterVersion: 7 }]],
