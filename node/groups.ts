@@ -90,8 +90,8 @@ export function admitGroupCalls(
   groups: Groups,
   { self, stores, hello }: CoreParts,
 ): NonNullable<LocalCluster['serveGroupCall']> {
-  /** By cluster id. A refusal is not kept, because the group may be upgraded. */
-  const checks = new Map<string, Promise<string | undefined>>();
+  /** The highest version of each group's release, by cluster id. Only a version that passes is kept. */
+  const checks = new Map<string, Promise<number | undefined>>();
   const findOldCaller = async (request: groupWire.GroupRequest): Promise<string | undefined> => {
     const { from, caller, enlist, first, latestClusterVersion } = request;
     if (latestClusterVersion !== undefined || from === self.clusterId) return undefined;
@@ -100,9 +100,11 @@ export function admitGroupCalls(
     const group = caller ?? listed.values().find(({ clusterId }) => clusterId === from);
     if (group === undefined) return undefined;
     // Nodes of 0.6.0 do not state their release in a call.
-    if (!checks.has(from)) checks.set(from, checkRelease(group, hello));
-    const problem = await checks.get(from);
-    if (problem !== undefined) checks.delete(from);
+    const version = await checks.getOrInsertComputed(from, () => fetchVersion(group, hello));
+    const problem =
+      version === undefined ? undefined : findOldRelease(`group ${group.name}`, version);
+    // The group may be upgraded, and a group that was silent must be asked again.
+    if (version === undefined || problem !== undefined) checks.delete(from);
     return problem;
   };
   return async (request) => {
@@ -115,12 +117,12 @@ export function admitGroupCalls(
   };
 }
 
-/** Returns why the group is refused, by the first of its nodes that responds. */
-async function checkRelease(
-  { name, members }: groupWire.Group,
+/** Returns the highest version of the first of the group's nodes that responds. */
+async function fetchVersion(
+  { members }: groupWire.Group,
   hello: CoreParts['hello'],
-): Promise<string | undefined> {
+): Promise<number | undefined> {
   const infos = members.map(async ({ peerAddress }) => await hello(peerAddress));
   const info = await Promise.any(infos).catch(() => undefined);
-  return info && findOldRelease(`group ${name}`, info.maxClusterVersion);
+  return info?.maxClusterVersion;
 }
