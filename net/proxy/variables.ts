@@ -52,7 +52,7 @@ function convertException(entry: string): string {
   if (!/[a-z]/i.test(host)) return entry;
   // Node.js includes the subdomains only after a leading dot, and knows a port only without that dot.
   const domain = host.replaceAll(/^\*?\.|\.$/g, '');
-  return port === '' ? `.${domain}` : domain + port;
+  return port === '' || /^\*?\./.test(host) ? `.${domain}` : domain + port;
 }
 
 /** Turns 10.0.0.0/8 into 10.0.0.0-10.255.255.255. */

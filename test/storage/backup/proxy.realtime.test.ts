@@ -181,6 +181,7 @@ test.each([
   ['a.example', 'ba.example', false],
   [',', 'a.example', false],
   ['a.example:443', 'a.example', true],
+  ['.a.example:443', 'b.a.example', true],
   ['a.example:80', 'a.example', false],
   ['10.0.0.1', '10.0.0.1', true],
   ['0.0.1', '10.0.0.1', false],
