@@ -47,7 +47,7 @@ type Output = {
 
 /** Finds the repository root from test/system/clients or dist/test/system/clients. */
 function findRoot(here: string): string {
-  const above = join(here, '..', '..');
+  const above = join(here, '../../..');
   return above.endsWith('dist') ? dirname(above) : above;
 }
 
