@@ -224,7 +224,7 @@ read_refusal() {
   case $result in
     (bad-settings) refusal="$release refuses ${config}/kvorum.yaml on $host, with the user and the environment of the unit; correct the error above, and run this script again" ;;
     (unsupported)
-      [ -z "$is_below_oldest" ] || fail "$node was not restarted: group $group is below cluster version ${oldestClusterVersion}, so its nodes cannot work with nodes of $release. Either stop all nodes first, which pauses the cluster:
+      [ -z "$is_below_oldest" ] || fail "$node was not restarted: group $group is below cluster version ${oldestClusterVersion}, so its nodes cannot work with nodes of $release. Either take a backup with the old release and stop all nodes, which pauses the cluster and cannot be rolled back:
   sh $0 --upgrade --stop-all $archive
 Or first finish a rolling upgrade to release 0.6.0, without a max-cluster-version"
       refusal="$release does not support cluster version $version, which never decreases" ;;

@@ -62,7 +62,7 @@ export type Membership = {
   readonly members: ReadonlyMap<NodeId, Member>;
   /** Names of removed nodes, whose ids cannot return (M-11), oldest first; absent if empty. */
   readonly removed?: ReadonlyMap<NodeId, string>;
-  /** Absent if both lists are empty. Like locations and replicas, it needs cluster version 2 (N-6). */
+  /** Absent if both lists are empty. */
   readonly placement?: Placement;
 };
 
