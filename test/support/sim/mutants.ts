@@ -275,6 +275,12 @@ export const simMutants: readonly SimMutant[] = [
     file: 'raft/requests/pending-reads',
     find: `if (ticket.readIndex <= this.#options.lastApplied()) {`,
     replace: `if (ticket.readIndex >= 0) {`,
+    // The holder of a read lease would repeat its wait without end, and the search would hang.
+    also: {
+      file: 'service/kv/local-reads',
+      find: `const index = path === 'readLease' ? attempt.waitFor : holder.logEnd;`,
+      replace: `if (path !== 'readLease') return this.#confirmed(deadline, reading); const index = attempt.waitFor;`,
+    },
     seedsMax: 40,
   },
   {
