@@ -233,6 +233,8 @@ describe('a server that does not report its cluster', () => {
   });
 });
 
+const atVersion5 = () => ({ clusterVersion: 5 });
+
 describe('a node before 0.6.0', () => {
   const unknown = describeUnknownMethod(kvMethods.Identify.path);
 
@@ -256,8 +258,7 @@ describe('a node before 0.6.0', () => {
   );
 
   test('ends a call only once every endpoint has refused, because a node may be replaying an old log', async () => {
-    const old = () => ({ clusterVersion: 5 });
-    const [replaying, other] = [await startServer(old), await startServer(old)];
+    const [replaying, other] = [await startServer(atVersion5), await startServer(atVersion5)];
     const current = await startServer(() => ({ clusterVersion: 6 }));
     expect(await open([replaying.endpoint, current.endpoint]).client.catalog.tokens()).toEqual([]);
     await expect(
