@@ -140,7 +140,7 @@ test('install.sh refuses bad arguments, and keeps the settings of a host when it
     ['--restore /backups --identity missing *.tar.gz', 'cannot read the key file missing'],
     ['--restore /backups *.tar.gz n2', 'name n1 too'],
     ['--at 14:03 *.tar.gz', 'require --restore'],
-    ['--force *.tar.gz', 'requires --upgrade'],
+    ['--force *.tar.gz', 'require --upgrade'],
     ['*.tar.gz n1 n9', 'there is no node n9'],
   ]) {
     const { code, output } = await hosts.run(`${install} ${args}`);
