@@ -1,5 +1,4 @@
 /** Parses and validates the arguments of `openKv`. */
-import { readFileSync } from 'node:fs';
 import { toObject } from '../base/realms.ts';
 import { findCaProblem, type TlsTrust } from '../net/index.ts';
 import { checkSignature } from './internal/arguments.ts';
@@ -107,7 +106,8 @@ export function resolveCluster(args: readonly unknown[]): ClusterTarget {
     ...options
   } = readSettings(args, {
     shape: clusterShape,
-    readFile: (path) => readFileSync(path, 'utf8'),
+    // An import of `node:fs` would load its streams and promises.
+    readFile: (path) => process.getBuiltinModule('node:fs').readFileSync(path, 'utf8'),
   });
   if (given === undefined) throw noTarget();
   if (given.length === 0) throw new TypeError('openKv needs the address of at least one node');

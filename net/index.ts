@@ -22,7 +22,7 @@ export { GrpcServer } from './grpc/server.ts';
 export type { GrpcServerDeps, GrpcServerOptions } from './grpc/server.ts';
 export type { Http1Bounds } from './http1/server-context.ts';
 export { Http1Server } from './http1/server.ts';
-export { FrameWriter } from './http2/frames.ts';
+export { errorCode, FrameWriter } from './http2/frames.ts';
 export type { Field } from './http2/hpack.ts';
 export { PlainProtocol } from './http2/plain-stream.ts';
 export type { CallFailure } from './http2/response.ts';

@@ -3,10 +3,15 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
-import { build } from 'esbuild';
 import { buildClientPackage } from './lib/client-package.mjs';
-import { entryPoints, lazyName, manifest, webEntryPoints } from './lib/entry-points.mjs';
-import { dist, importsOf, withImports } from './lib/imports.mjs';
+import {
+  besideModules,
+  entryPoints,
+  lazyName,
+  manifest,
+  webEntryPoints,
+} from './lib/entry-points.mjs';
+import { dist, withImports } from './lib/imports.mjs';
 
 const root = join(import.meta.dirname, '..');
 
@@ -15,11 +20,9 @@ const folders = ['bundle', 'protos', 'tools/console/public', 'web/lazy'];
 const entries = [
   ...entryPoints.flatMap(({ esm, esmTypes }) => [esm, esmTypes]),
   'web/server-only.js',
-  // Scripts and the Helm chart use these by their paths.
-  'base/system.js',
+  // The Helm chart and links in an npx cache use these by their paths.
   'cmd/init/chart-secrets-main.js',
   'cmd/kvorum.js',
-  'rpc/client/index.js',
   // `up` and `chaos` preload these into their nodes.
   'tools/launcher/routes-preload.js',
   'verify/chaos/cluster/harness.js',
@@ -35,25 +38,9 @@ await cp(join(root, 'protos'), protos, {
   recursive: true,
   filter: (path) => !path.endsWith('.ts'),
 });
-// Scripts for 0.1.0 use these two paths, and an npx cache may still link to the second.
-write('rpc/client/index.js', "export * from '../../client/core/index.js';");
 write('cmd/kvorum.js', '#!/usr/bin/env node', "import '../bundle/kvorum.js';");
 chmodSync(join(dist, 'cmd/kvorum.js'), 0o755);
 write('cmd/init/chart-secrets-main.js', "import '../../bundle/chart-secrets-job.mjs';");
-
-// The `main` of jsonc-parser hides its imports, and so fails in a user's bundle. Its only importer gets a copy of it.
-const parser = 'api/tagged-json/json-node.js';
-await build({
-  absWorkingDir: dist,
-  entryPoints: [parser],
-  outfile: parser,
-  allowOverwrite: true,
-  external: importsOf(parser).map((path) => `./${path}`),
-  banner: { js: '/*! Includes third-party software: see bundle/licenses.txt. */' },
-  bundle: true,
-  format: 'esm',
-  preserveSymlinks: true,
-});
 
 // dist/web is also a package of its own.
 const webTypes = withImports(webEntryPoints.map(({ esmTypes }) => esmTypes));
@@ -104,7 +91,8 @@ write('web/package.json', webText.replaceAll('dist/web/', '').replaceAll('dist/'
 
 await buildClientPackage();
 
-const shipped = withImports(entries).add('web/index.js.map').add('web/licenses.txt');
+const shipped = withImports(entries).add('web/index.js.map');
+for (const path of besideModules) shipped.add(path);
 for (const { cjs, cjsTypes } of entryPoints) shipped.add(cjs).add(cjsTypes);
 
 // One list for each folder, because npm matches every file against every line above it.

@@ -5,6 +5,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { build } from 'esbuild';
+import { keepClassNames } from './lib/class-names.mjs';
 import { writeLicenses } from './lib/licenses.mjs';
 
 const tree = resolve(process.argv[2] ?? join(import.meta.dirname, '..', 'dist'));
@@ -37,7 +38,7 @@ function setup(bundler) {
   bundler.onLoad({ filter: /\.js$/ }, ({ path }) => {
     // The entry point spawns nodes from its own location, which must be the bundle.
     if (!isOurs(path) || path === entry) return undefined;
-    return { contents: keepErrorNames(keepLocation(readFileSync(path, 'utf8'), path)) };
+    return { contents: keepClassNames(keepLocation(readFileSync(path, 'utf8'), path), /Error$/) };
   });
 }
 
@@ -50,15 +51,6 @@ import * as $url from 'node:url';
 const $file = $path.join(import.meta.dirname, ${JSON.stringify(relative(outdir, path).replaceAll(sep, '/'))});
 const $meta = { url: $url.pathToFileURL($file).href, filename: $file, dirname: $path.dirname($file) };
 ${changed}`;
-}
-
-/** esbuild renames some classes, and the log shows the class of an error. Its `keepNames` would slow down every closure. */
-function keepErrorNames(source) {
-  const names = [...source.matchAll(/^(?:export )?class (\w+Error) extends /gm)];
-  const lines = names.map(
-    ([, name]) => `Object.defineProperty(${name}, 'name', { value: '${name}' });`,
-  );
-  return [source, ...lines].join('\n');
 }
 
 rmSync(outdir, { recursive: true, force: true });

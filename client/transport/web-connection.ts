@@ -2,9 +2,8 @@
  * gRPC-Web calls to a node's HTTP port, directly or through proxies. A call is one POST with a complete body, and its
  * status is the last frame of the response, so it needs no trailers. There are no client streams.
  */
-import { constants } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
-import { formatGrpcTimeout } from '../../net/index.ts';
+import { errorCode, formatGrpcTimeout } from '../../net/index.ts';
 import type { CallEnd, CallHandler, Field, RequestStream } from '../../net/index.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
 import type { LinkPace, OnBytes } from '../core/link-pace.ts';
@@ -166,7 +165,7 @@ class WebCall implements RequestStream {
       this.#finish(status, status.kind !== 'responded');
     });
     stream.on('error', (error: Error) => {
-      const isRefused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+      const isRefused = stream.rstCode === errorCode.refusedStream;
       end = isRefused
         ? { kind: 'unsent', message: error.message }
         : { kind: 'unknown', reason: 'lost', message: error.message };
@@ -187,7 +186,7 @@ class WebCall implements RequestStream {
   #finish(end: CallEnd, resets = true): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    if (resets) this.#stream?.close(constants.NGHTTP2_CANCEL);
+    if (resets) this.#stream?.close(errorCode.cancel);
     this.#stream?.resume();
     this.#deps.onEnd();
     this.#handler.onEnd(end);

@@ -1,5 +1,4 @@
 /** HTTP/2 to the server at a URL. Deno speaks nothing else to KV Connect, so this reaches whatever Deno can. */
-import { connect as connectHttp2 } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import { realDeno } from '../../base/runtime.ts';
@@ -40,6 +39,8 @@ export async function openSession(
   trust: TlsTrust | undefined,
   signal: AbortSignal,
 ): Promise<ClientHttp2Session> {
+  // Loading this module takes a third as long as loading the client, and only URLs need it.
+  const http2 = process.getBuiltinModule('node:http2');
   const { host, port, tls } = endpointOf(url, trust);
   const socket = tls
     ? connectTls({ host, port }, tls)
@@ -47,7 +48,7 @@ export async function openSession(
   // Each address of a name gets a new handle.
   socket.unref().once('connect', () => socket.unref());
   const settings = { enablePush: false, initialWindowSize: streamWindowBytes };
-  const session = connectHttp2(url.origin, { createConnection: () => socket, settings });
+  const session = http2.connect(url.origin, { createConnection: () => socket, settings });
   if (realDeno !== undefined) deferEndAtGoaway(session);
   const abort = (): void => session.destroy(new Error('it did not respond in time'));
   signal.addEventListener('abort', abort);

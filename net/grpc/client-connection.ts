@@ -7,7 +7,6 @@
  * crashes the process; buffered output is bounded. `client-output.ts` does the writing.
  */
 import { connect, type LookupFunction, type Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
 
 import { owned } from '../../base/byte-arrays.ts';
 import { codeOf } from '../../base/errors.ts';
@@ -354,7 +353,7 @@ export class Connection {
   /** Diagnoses a missing permission or a TLS problem if the connection ended before the peer sent anything. */
   #explain(error?: Error): ConnectError | undefined {
     const socket = this.#socket;
-    const hasBegun = socket instanceof TLSSocket ? socket.authorized : socket.bytesRead > 0;
+    const hasBegun = 'authorized' in socket ? socket.authorized === true : socket.bytesRead > 0;
     if (this.#state !== 'opening' || hasBegun) return undefined;
     const endpoint = formatEndpoint(this.#endpoint);
     if (codeOf(error) === 'ERR_ACCESS_DENIED') return new NetworkDeniedError(endpoint);

@@ -1,7 +1,6 @@
 /** The client side of TLS: connecting, and explaining a failed handshake. */
-import { X509Certificate } from 'node:crypto';
 import { isIP, type TcpNetConnectOpts } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { reasonOf } from '../../base/errors.ts';
 import { failIfMoved } from './moved-host.ts';
 
@@ -20,23 +19,27 @@ export function connectTls(
   }: Pick<TcpNetConnectOpts, 'port' | 'autoSelectFamilyAttemptTimeout'> & { readonly host: string },
   { ca }: TlsTrust,
 ): TLSSocket {
-  const socket = connect({
-    host,
-    port,
-    ...tcp,
-    ALPNProtocols: ['h2'],
-    // RFC 9113 §9.2 requires TLS 1.2 or later, and SNI for a host name.
-    minVersion: 'TLSv1.2',
-    ...(isIP(host) === 0 && { servername: host }),
-    ...(ca !== undefined && { ca: typeof ca === 'string' ? ca : Buffer.from(ca) }),
-  }).setNoDelay(true);
+  // Loaded here, because a client without TLS starts a tenth sooner without this module.
+  const socket = process
+    .getBuiltinModule('node:tls')
+    .connect({
+      host,
+      port,
+      ...tcp,
+      ALPNProtocols: ['h2'],
+      // RFC 9113 §9.2 requires TLS 1.2 or later, and SNI for a host name.
+      minVersion: 'TLSv1.2',
+      ...(isIP(host) === 0 && { servername: host }),
+      ...(ca !== undefined && { ca: typeof ca === 'string' ? ca : Buffer.from(ca) }),
+    })
+    .setNoDelay(true);
   return failIfMoved(socket, { host, port });
 }
 
 /** Returns why `ca` is unusable, or undefined if it is valid. */
 export function findCaProblem(ca: string | Uint8Array): string | undefined {
   try {
-    void new X509Certificate(ca);
+    void new (process.getBuiltinModule('node:crypto').X509Certificate)(ca);
     // The TLS layer would silently ignore DER.
     return Buffer.from(ca).includes('-----BEGIN ') ? undefined : 'is not in PEM';
   } catch (error) {

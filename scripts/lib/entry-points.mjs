@@ -41,3 +41,15 @@ export const sharedCommonJs = {
 
 /** These are in `kvorum-web` too. */
 export const webEntryPoints = entryPoints.filter(({ esm }) => esm.startsWith('web/'));
+
+/** What the entry points need beside the ES modules that they import. */
+export const besideModules = ['client/embedded.cjs', 'client/licenses.txt', 'web/licenses.txt'];
+
+/** esbuild's options for a CommonJS file. */
+export const commonJs = {
+  format: 'cjs',
+  inject: [join(import.meta.dirname, 'sandbox-globals.mjs')],
+  // Jest has no import() by default.
+  supported: { 'dynamic-import': false },
+  logOverride: { 'empty-import-meta': 'error' },
+};

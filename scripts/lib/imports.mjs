@@ -9,7 +9,7 @@ export function importsOf(path) {
   if (path.startsWith('bundle/')) return [];
   const extension = path.endsWith('.d.ts') ? '.d.ts' : '.js';
   const text = readFileSync(join(dist, path), 'utf8');
-  return [...text.matchAll(/\b(?:from |import |import\()['"](\.[^'"]+)\.[jt]s['"]/g)].map(
+  return [...text.matchAll(/\b(?:from\s*|import\s*\(?)['"](\.[^'"]+)\.[jt]s['"]/g)].map(
     ([, name]) => posix.join(path, '..', name + extension),
   );
 }

@@ -159,7 +159,7 @@ function encodeField(field) {
   const value = `m.${field.name}`;
   const scalar = scalarOf(field);
   const wireType = isMessage(field) || isPacked(field) ? 2 : types.basic[scalar];
-  const tagged = `w.uint32(${field.id * 8 + wireType})`;
+  const tagged = `w.tag(${field.id * 8 + wireType})`;
   if (isPacked(field)) {
     return `    if (${value}?.length) { ${tagged}.fork(); for (const v of ${value}) w.${scalar}(v); w.ldelim(); }`;
   }

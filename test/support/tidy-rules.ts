@@ -263,7 +263,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['http2', 'net'],
-  client: ['buffer', 'crypto', 'fs', 'tls', 'v8', 'worker_threads'],
+  client: ['buffer', 'crypto', 'fs', 'tls', 'util/types', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
   deploy: ['fs', 'http', 'https'],
   examples: [],
@@ -377,13 +377,16 @@ function componentOf(path: string): string {
   return nested.exec(path)?.[0] ?? path.split('/')[0] ?? '';
 }
 
-/** Across components, only an index.ts, base, protos, the options of files, or what a small client needs of api may be imported. */
+/**
+ * Across components, only an index.ts, base, protos, the options of files, or what a small client needs of api may be imported.
+ * The build replaces client/index.js with a bundle, so the two modules behind it are public instead.
+ */
 export function indexBypasses(tree: Tree): readonly string[] {
   return allImports(tree).flatMap(({ file, folder, kind, target }) => {
     if (kind !== 'relative' || ['test', 'scripts', '.'].includes(folder)) return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
-      /^client\/web\.ts$|^tools\/transfer\/format\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
+      /^client\/(?:web|exports|open-kv)\.ts$|^tools\/transfer\/format\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
         target,
       );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;

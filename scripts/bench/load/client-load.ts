@@ -5,7 +5,12 @@
 import { setMaxListeners } from 'node:events';
 
 import { assertNever } from '../../../base/invariant.ts';
-import { OutcomeUnknownError, type Kv, type KvKey } from '../../../client/index.ts';
+import {
+  KvorumCallError,
+  OutcomeUnknownError,
+  type Kv,
+  type KvKey,
+} from '../../../client/index.ts';
 import {
   listEntries,
   measure,
@@ -17,7 +22,6 @@ import {
 } from '../../../cmd/bench/index.ts';
 import type { LoadOptions } from '../../../cmd/bench/load-run.ts';
 import type { CallHandler } from '../../../net/grpc/call.ts';
-import { KvorumCallError } from '../../../client/core/errors.ts';
 import { clock, random } from './grpc-load.ts';
 import { queueMessage, topic } from './queue-load.ts';
 import { watchedKey, type Watches } from './watch-load.ts';

@@ -1,7 +1,7 @@
 /** Each round runs concurrent booking transactions on one show. Each transaction counts its commits under its own key. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
-import { KvorumCallError, OutcomeUnknownError, type Kv } from '../../../client/index.ts';
+import { KvorumCallError, OutcomeUnknownError, type Kv } from '../../../client/exports.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import {
   bookingsPrefix,

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '../../../base/random.ts';
-import type { Kv, KvChange, KvChangesEvent } from '../../../client/index.ts';
+import type { Kv, KvChange, KvChangesEvent } from '../../../client/exports.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { pick, seededRandom } from '../../sim/index.ts';
 import { checkChanges } from '../checks/changes.ts';

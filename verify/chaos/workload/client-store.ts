@@ -1,6 +1,6 @@
 /** A store over the Kvorum client, which fails over between nodes and applies each write at most once. */
-import { KvorumCallError, KvU64, OutcomeUnknownError } from '../../../client/index.ts';
-import type { AtomicOperation, Kv, KvEntryMaybe } from '../../../client/index.ts';
+import { KvorumCallError, KvU64, OutcomeUnknownError } from '../../../client/exports.ts';
+import type { AtomicOperation, Kv, KvEntryMaybe } from '../../../client/exports.ts';
 import type { Entry, Mutation } from '../../sim/linearizability/index.ts';
 import { listedMax, tryRead } from './store.ts';
 import type { Range, ReadResult, Store, Write, WriteResult } from './store.ts';

@@ -1,6 +1,6 @@
 /** Increments one counter through clients that retry a write until they get a response. */
-import { KvU64 } from '../../../client/index.ts';
-import type { Kv } from '../../../client/index.ts';
+import { KvU64 } from '../../../client/exports.ts';
+import type { Kv } from '../../../client/exports.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkCounter } from '../checks/counter.ts';
 import type { CheckResult } from '../record.ts';

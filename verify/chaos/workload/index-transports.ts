@@ -3,7 +3,7 @@ import { deserialize, serialize } from 'node:v8';
 import { decodeKey, encodeKey, formatVersionstamp } from '../../../api/model/index.ts';
 import { parseKeyPath } from '../../../api/tagged-json/index.ts';
 import type { ClientEntry } from '../../../client/core/index.ts';
-import type { Kv, KvListSelector } from '../../../client/index.ts';
+import type { Kv, KvListSelector } from '../../../client/exports.ts';
 import { fieldOf, type Row } from '../checks/indexes.ts';
 import { commit } from './client-store.ts';
 import type { ConnectStore } from './connect-store.ts';

@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../../base/random.ts';
 import { indexNamedBy } from '../../../base/pinned-messages.ts';
-import type { Kv } from '../../../client/index.ts';
+import type { Kv } from '../../../client/exports.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { pick, seededRandom } from '../../sim/index.ts';
 import { checkIndexes, fieldOf, findIndexDifference, findTwoOwners } from '../checks/indexes.ts';

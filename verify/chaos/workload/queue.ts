@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../../base/system.ts';
-import type { Kv, KvMessage } from '../../../client/index.ts';
+import type { Kv, KvMessage } from '../../../client/exports.ts';
 import { AdminClient, QueueClient } from '../../../client/core/index.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { checkQueueOrder, type Handled } from '../checks/queue-order.ts';

@@ -1,6 +1,6 @@
 /** Watches the accounts of bank.ts. Each watch starts on a different node and fails over by itself. */
-import { KvU64 } from '../../../client/index.ts';
-import type { Kv, KvEntryMaybe } from '../../../client/index.ts';
+import { KvU64 } from '../../../client/exports.ts';
+import type { Kv, KvEntryMaybe } from '../../../client/exports.ts';
 import { waitFor } from '../../../tools/launcher/index.ts';
 import { WatchChecker } from '../checks/watch.ts';
 import type { WatchedAccount } from '../checks/watch.ts';

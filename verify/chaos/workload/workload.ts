@@ -7,8 +7,8 @@
  * Every call has a deadline, and no cluster failure stops a client.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { openKv } from '../../../client/index.ts';
-import type { Kv } from '../../../client/index.ts';
+import { openKv } from '../../../client/open-kv.ts';
+import type { Kv } from '../../../client/exports.ts';
 import { openKv as openWebKv } from '../../../client/web.ts';
 import { checkVersionstamps } from '../checks/moves.ts';
 import type { CheckResult, PackedHistory } from '../record.ts';

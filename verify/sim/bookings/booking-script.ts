@@ -6,7 +6,7 @@
  * a booking out of a range that it does not name. In each pair, one guest moves between the two shows.
  */
 import type { Random } from '../../../base/random.ts';
-import type { Kv, KvKey, KvTransaction } from '../../../client/index.ts';
+import type { Kv, KvKey, KvTransaction } from '../../../client/exports.ts';
 import { between, chance, pick, pickWeighted } from '../seeded-random.ts';
 
 /** It sorts after the keys that chaos compares across nodes. */

@@ -2,7 +2,7 @@
  * Checks that transactions finish on a healthy cluster, although a quick caller keeps changing what they read (A-13 to
  * A-16). Its requests reach any node, as through a load balancer.
  */
-import type { Kv, KvTransaction } from '../../../client/index.ts';
+import type { Kv, KvTransaction } from '../../../client/exports.ts';
 import type { World } from '../groups/world.ts';
 import { streamOf } from '../seeded-random.ts';
 import { ignoreTransient, openRealKv } from '../workload/real-clients.ts';

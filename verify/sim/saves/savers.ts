@@ -4,7 +4,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import { KvorumCallError } from '../../../client/core/index.ts';
-import type { Kv, KvCallOptions, KvKey, KvSetOptions } from '../../../client/index.ts';
+import type { Kv, KvCallOptions, KvKey, KvSetOptions } from '../../../client/exports.ts';
 import type { World } from '../groups/world.ts';
 import { chance, exponential, isWorkloadEnabled, pick, streamOf } from '../seeded-random.ts';
 import { bytesOf, type User } from '../workload/client.ts';

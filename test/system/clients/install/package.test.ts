@@ -117,15 +117,6 @@ test('every relative import of a shipped module or declaration is shipped', () =
   expect(missing).toEqual([]);
 });
 
-test.each([
-  ['base/system.js', 'SystemClock'],
-  ['client/core/index.js', 'AdminClient'],
-  ['rpc/client/index.js', 'KvorumClient'],
-])('dist/%s still exports %s', async (path, name) => {
-  const script = `import { ${name} } from './node_modules/kvorum/dist/${path}'; console.log(typeof ${name})`;
-  expect(await run(process.execPath, ['--input-type=module', '-e', script])).toBe('function\n');
-});
-
 test('dist/cmd/kvorum.js still runs the command', async () => {
   const command = join(installed, 'dist/cmd/kvorum.js');
   expect(await run(process.execPath, [command, '--version'])).toMatch(/^\d+\.\d+\.\d+\n$/);

@@ -1,0 +1,131 @@
+// Bundles the main client, because loading its hundreds of modules takes longer than a small program runs. The bundles replace
+// the compiled entry points in dist/client/, so other compiled code imports `client/exports.js` and `client/open-kv.js`.
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { join, sep } from 'node:path';
+import { build } from 'esbuild';
+import { commonJs, entryPoints, mainCommonJs } from './lib/entry-points.mjs';
+import { dist } from './lib/imports.mjs';
+import { keepClassNames } from './lib/class-names.mjs';
+import { writeLicenses } from './lib/licenses.mjs';
+
+const folder = join(dist, 'client');
+const isOurs = (path) => path.startsWith(dist + sep);
+
+const common = {
+  absWorkingDir: dist,
+  bundle: true,
+  platform: 'node',
+  target: 'node26',
+  // The `main` of jsonc-parser hides its imports from a bundler.
+  mainFields: ['module', 'main'],
+  // Stack traces show the names of functions.
+  minifyWhitespace: true,
+  // Node.js prints the whole line of an uncaught error.
+  lineLimit: 500,
+  preserveSymlinks: true,
+  metafile: true,
+  write: false,
+  logLevel: 'warning',
+  banner: { js: '/*! For any third-party software in this file, see licenses.txt. */' },
+};
+
+/** Leaves out the modules that an index only lists, and keeps the names that programs see. */
+const ourModules = {
+  name: 'our-modules',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
+      const target = join(resolveDir, path);
+      return isOurs(target) ? { path: target, sideEffects: false } : undefined;
+    });
+    bundler.onLoad({ filter: /\.js$/ }, ({ path }) => {
+      if (!isOurs(path)) return undefined;
+      const seen = path.startsWith(folder + sep) ? /./ : /Error$/;
+      return { contents: keepClassNames(readFileSync(path, 'utf8'), seen) };
+    });
+  },
+};
+
+/** Leaves the embedded node, which is most of the code, to one file that both formats of the client load on first use. */
+const withoutNode = {
+  name: 'without-node',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\.\.\/node\/index\.js$/ }, () => ({
+      path: './embedded.cjs',
+      external: true,
+    }));
+    // This module checks its own path, to learn whether a user's bundler has moved it.
+    bundler.onResolve({ filter: /^\.\/workers\.js$/ }, () => ({
+      path: './preload/workers.js',
+      external: true,
+    }));
+  },
+};
+
+/** Of what a node loads on first use, an embedded node needs only LevelDB. Parsing the rest would slow down each open. */
+const withoutServer = {
+  name: 'without-server',
+  setup(bundler) {
+    bundler.onResolve({ filter: /./ }, ({ path, kind }) =>
+      kind === 'dynamic-import' && path !== './level-library.js'
+        ? { path, namespace: 'absent' }
+        : undefined,
+    );
+    bundler.onLoad({ filter: /./, namespace: 'absent' }, () => ({
+      contents: "throw new Error('only a server has this module');",
+    }));
+  },
+};
+
+/** Keeps the embedded node's imports from breaking a user's bundle. */
+const bundlerSafe = {
+  name: 'bundler-safe',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^(?:node:|classic-level$)/ }, ({ path, namespace }) =>
+      namespace === 'safe' ? { external: true } : { path, namespace: 'safe' },
+    );
+    bundler.onLoad({ filter: /./, namespace: 'safe' }, ({ path }) => ({
+      contents: isBuiltin(path)
+        ? // A bundle in the format of ES modules has no `require`.
+          `module.exports = globalThis.process.getBuiltinModule?.('${path}') ?? require('${path}');`
+        : // Inside `try`, a bundler accepts that a package is missing.
+          `try { module.exports = require('${path}'); } catch (error) { throw error; }`,
+    }));
+  },
+};
+
+const client = { ...common, plugins: [withoutNode, ourModules] };
+const results = await Promise.all([
+  build({
+    ...client,
+    entryPoints: entryPoints.filter(({ esm }) => esm.startsWith('client/')).map(({ esm }) => esm),
+    outdir: folder,
+    allowOverwrite: true,
+    chunkNames: 'chunk-[hash]',
+    format: 'esm',
+    splitting: true,
+  }),
+  build({
+    ...client,
+    ...commonJs,
+    stdin: { contents: mainCommonJs, resolveDir: dist },
+    outfile: join(folder, 'index.cjs'),
+  }),
+  build({
+    ...common,
+    ...commonJs,
+    stdin: {
+      contents: `export { isDataDirectory, openEmbeddedNode, openMemoryNode } from './node/index.js';`,
+      resolveDir: dist,
+    },
+    outfile: join(folder, 'embedded.cjs'),
+    plugins: [withoutServer, bundlerSafe, ourModules],
+  }),
+]);
+
+// Only now, because the three builds read the compiled entry points.
+for (const name of readdirSync(folder)) if (name.startsWith('chunk-')) rmSync(join(folder, name));
+for (const { path, contents } of results.flatMap(({ outputFiles }) => outputFiles))
+  writeFileSync(path, contents);
+const outputs = Object.assign({}, ...results.map(({ metafile }) => metafile.outputs));
+writeLicenses({ outputs }, { workingDirectory: dist, outdir: folder });
