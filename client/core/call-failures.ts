@@ -126,3 +126,8 @@ export function cancelledError(endpoint: string, wasSent: boolean): KvorumCallEr
     endpoint,
   });
 }
+
+/** The calls of a refused batch may each be small enough. */
+export function isTooLargeForProxy(error: unknown): error is KvorumCallError {
+  return error instanceof KvorumCallError && error.httpStatus === 413;
+}

@@ -9,7 +9,7 @@ export type Sender = {
   /** Commits at most once. */
   commit(write: AtomicWrite, deadline: Deadline, send: Send): Promise<AtomicOutcome>;
   /** These two join calls that have no options. */
-  readonly gets?: GetBatcher;
+  readonly gets?: GetBatcher | undefined;
   readonly writes?: WriteBatcher | undefined;
   readonly pacing?: {
     /** Starts a read when the pacer has room. A range has no `keyCount`. */

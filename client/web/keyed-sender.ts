@@ -1,17 +1,29 @@
+import { microtask } from '../../base/real-time.ts';
 import { isSameUser } from '../core/token-claims.ts';
 import { bytesOfWrite } from '../internal/call-sizes.ts';
 import type { Calls } from '../internal/calls.ts';
+import { GetBatcher } from '../internal/get-batcher.ts';
 import { Pacer } from '../internal/pacer.ts';
 import type { Sender } from '../internal/sender.ts';
 import { WriteBatcher } from '../internal/write-batcher.ts';
 import { failWrite, proofOf, type Barrier } from '../order/barrier.ts';
+import { unordered } from '../order/held-keys.ts';
 
 function randomKey(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(16));
 }
 
+type KeyedOptions = {
+  readonly newKey?: () => Uint8Array;
+  /** Whether the gets, and the sets or deletes, of one tick share a request. Default: true. */
+  readonly batches?: boolean;
+};
+
 /** Gives each commit a random idempotency key, so that it needs no session. */
-export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey): Sender {
+export function keyedSender(
+  calls: Calls,
+  { newKey = randomKey, batches = true }: KeyedOptions = {},
+): Sender {
   const { client } = calls;
   const commit: Sender['commit'] = (write, deadline, send) => {
     const key = newKey();
@@ -30,8 +42,10 @@ export function keyedSender(calls: Calls, newKey: () => Uint8Array = randomKey):
   // A batch or a queue would belong to one request of workerd.
   if (calls.isolatesRequests) return { commit };
   const pacer = new Pacer(calls.clock);
+  const defer = batches ? microtask : undefined;
   return {
-    writes: new WriteBatcher(calls),
+    gets: defer && new GetBatcher((keys) => calls.reads.get(keys, unordered), defer),
+    writes: new WriteBatcher(calls, defer),
     commit(write, deadline, send) {
       const start = (): ReturnType<typeof commit> => commit(write, deadline, send);
       return write.after ? pacer.run(deadline, () => bytesOfWrite(write), start) : start();

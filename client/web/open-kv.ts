@@ -4,6 +4,7 @@ import { CoreClient } from '../core/client.ts';
 import type { KvCachedTokenFunction, KvTokenFunction } from '../core/token-function.ts';
 import type { ClientChannel } from '../core/transport.ts';
 import { isAbsent, type ShapeOf } from '../internal/arguments.ts';
+import type { Calls } from '../internal/calls.ts';
 import { opensNow } from '../internal/markers.ts';
 import { accessShape, readSettings } from '../internal/settings.ts';
 import type { AccessOptions, Location } from '../internal/settings.ts';
@@ -71,7 +72,8 @@ function openNow(...args: readonly unknown[]): Kv {
     random,
     callerContext,
     isolatesRequests,
-    sender: keyedSender,
+    // With a cache mode, a framework must see each `fetch` in the render that has made the call.
+    sender: (calls: Calls) => keyedSender(calls, { batches: isAbsent(fetching.cache) }),
     isPage: isBrowser(),
   };
   const assembly = new Assembly({ endpoints, token, timeoutMs, monotonic }, runtime);

@@ -32,7 +32,7 @@ test.each([undefined, ...cacheModes])(
     for (const [name, call] of calls) {
       const fetch = throwing(dynamicUsage);
       const kv = await open({ fetch, cache });
-      await Promise.allSettled([call(kv), call(kv)]);
+      for (let times = 0; times < 2; times += 1) await call(kv).catch(() => undefined);
       expect(Reflect.get(fetch.mock.lastCall?.[1] ?? {}, 'cache')).toBe(cache);
       if (new Set(idsOf(fetch)).size < 2) repeated.push(name);
     }
@@ -84,7 +84,7 @@ test('control flow does not hide that a write may have been applied', async () =
   const kv = await open({ fetch });
   await expect(kv.set(['a'], 1)).rejects.toMatchObject(unknown);
   const end = new AbortController();
-  const write = kv.atomic().set(['a'], 1).commit({ signal: end.signal });
+  const write = kv.atomic().set(['b'], 1).commit({ signal: end.signal });
   end.abort(dynamicUsage);
   await expect(write).rejects.toMatchObject(unknown);
 });

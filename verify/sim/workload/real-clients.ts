@@ -47,7 +47,7 @@ export function openRealKv(
   const sender = (calls: Calls): Sender =>
     keyPrefix === undefined
       ? sessionSender(calls, (task) => clock.soon(task))
-      : keyedSender(calls, () => bytesOf(`${keyPrefix} ${(keyCount += 1)}`));
+      : keyedSender(calls, { newKey: () => bytesOf(`${keyPrefix} ${(keyCount += 1)}`) });
   const connection = new Connection(clock);
   const client = openClient({ database, random, hosts, isReliable, connection, through }, deps);
   return new Kv(new Calls({ timeoutMs }, { client, codec, clock, random, sender, connection }));
