@@ -4,7 +4,7 @@
  */
 import { toObject } from './realms.ts';
 
-type Handle = { unref(): unknown };
+type Handle = { ref(): unknown; unref(): unknown };
 
 type Timers = {
   setTimeout(this: void, callback: () => void, delayMs: number): Handle;
@@ -66,13 +66,17 @@ function substituteTimers({ Socket }: BuiltIns['net']): Timers {
   return {
     setTimeout(callback, delayMs) {
       const socket = new Socket();
-      const port = openPort(() => undefined);
+      let port = openPort(() => undefined);
       const onTimeout = (): void => {
         port.close();
         callback();
       };
       socket.setTimeout(Math.max(1, delayMs), onTimeout);
-      return { unref: () => port.close(), stop: () => socket.setTimeout(0, onTimeout) };
+      return {
+        unref: () => port.close(),
+        ref: () => void (port = openPort(() => undefined)),
+        stop: () => socket.setTimeout(0, onTimeout),
+      };
     },
     clearTimeout(timer: Handle & { stop(): void }) {
       timer.unref();

@@ -93,29 +93,40 @@ export class ClientClock extends SystemClock {
 /** Keeps the process alive while it awaits work whose timers and sockets are all unref'd. */
 export class ProcessHold {
   #awaitedCount = 0;
-  #timer: unknown;
+  /** Between calls it is only unref'd, because a new timer costs a tenth of an embedded get. */
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #clearsTimer = false;
   readonly #renew = (): void => {
     this.#timer = setTimeout(this.#renew, delayMsMax);
+    if (this.#awaitedCount === 0) this.#timer.unref();
   };
 
+  /** Leaves no timer behind, which Deno's tests would report as a leak after a close. */
   async until<T>(work: Promise<T>): Promise<T> {
     this.take();
     try {
       return await work;
     } finally {
+      this.#clearsTimer = true;
       this.release();
     }
   }
 
   /** Each `take` must be paired with one `release`. */
   take(): void {
-    if (this.#awaitedCount === 0) this.#renew();
     this.#awaitedCount += 1;
+    if (this.#timer === undefined) this.#renew();
+    else if (this.#awaitedCount === 1) this.#timer.ref();
   }
 
   release(): void {
     this.#awaitedCount -= 1;
-    if (this.#awaitedCount === 0) clearTimeout(this.#timer);
+    if (this.#awaitedCount > 0) return;
+    this.#timer?.unref();
+    if (!this.#clearsTimer) return;
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#clearsTimer = false;
   }
 }
 

@@ -9,7 +9,6 @@ import type { ClientConnection, ConnectError, Field, TlsTrust } from '../../net/
 import {
   cancelledError,
   deadlineError,
-  emptyResponseError,
   isUnknownMethod,
   toCallError,
 } from '../core/call-failures.ts';
@@ -21,7 +20,7 @@ import { statusPaths } from './old-nodes.ts';
 import { pipelineTagOf } from './pipeline-codec.ts';
 import { Pipeline, PipelineUnsupportedError } from './pipeline.ts';
 import type { KvorumCallError } from '../core/errors.ts';
-import { ResponseStream } from './response-stream.ts';
+import { ResponseStream, SingleResponse, type ResponseReader } from './response-stream.ts';
 import { isWebEndpoint } from './web-connection.ts';
 import type {
   BidiStream,
@@ -152,42 +151,45 @@ export class Channel implements ClientChannel {
   async *stream(
     path: string,
     request: Uint8Array,
-    {
-      deadline,
-      signal,
-      isNewest,
-      graceMsMax = 0,
-      mayBeSlow,
-      token,
-    }: CallTiming & StreamReadOptions,
+    options: CallTiming & StreamReadOptions,
   ): AsyncGenerator<Uint8Array, void, undefined> {
+    const messages = new ResponseStream(this.endpoint, options.isNewest);
+    yield* readAll(messages, this.#start(path, request, options, messages));
+  }
+
+  /** Starts a call of its own, or throws. Returns the function that ends the call. */
+  #start(
+    path: string,
+    request: Uint8Array,
+    { deadline, signal, graceMsMax = 0, mayBeSlow, token }: CallTiming,
+    response: ResponseReader,
+  ): () => void {
     const { endpoint, pace } = this;
     const state = this.#currentState();
     const timeoutMs = deadline - this.#clock.wall();
     if (signal?.aborted === true) throw cancelledError(endpoint, false);
     if (timeoutMs <= 0) throw deadlineError(endpoint, false);
     if (state === undefined || !this.#mayCall(state, path)) throw this.#unsentError();
-    const messages = new ResponseStream(endpoint, isNewest);
     const fields = headersOf({ token: token ?? this.#tokens?.latest });
-    const call = state.connection.stream(path, messages, { timeoutMs, fields });
-    messages.attach(call);
+    const call = state.connection.stream(path, response, { timeoutMs, fields });
+    response.attach(call);
     call.end(request);
     this.#keepAlive(state);
-    const onAbort = (): void => messages.fail(cancelledError(endpoint, true));
+    const onAbort = (): void => response.fail(cancelledError(endpoint, true));
     signal?.addEventListener('abort', onAbort, { once: true });
     let timer: Timer | undefined;
     if (timeoutMs < Infinity) {
-      const expire = (): void => messages.fail(deadlineError(endpoint, true));
+      const expire = (): void => response.fail(deadlineError(endpoint, true));
       timer = afterSilence({ clock: this.#clock, pace }, timeoutMs, expire, () => graceMsMax);
     }
     const isHidden = mayBeSlow === true && isWebEndpoint(endpoint);
     const endUpload = isHidden ? pace.assumeUpload(request.length) : undefined;
-    yield* readAll(messages, () => {
+    return () => {
       signal?.removeEventListener('abort', onAbort);
       timer?.cancel();
       endUpload?.();
       call.cancel('the caller cancelled the stream');
-    });
+    };
   }
 
   #openBidi(path: string, signal: AbortSignal, token?: string): BidiStream {
@@ -220,13 +222,13 @@ export class Channel implements ClientChannel {
 
   /** Makes a call outside the pipeline. For a list, returns only the first message, as the pipeline does. */
   async #unpipelined(path: string, request: Uint8Array, timing: CallTiming): Promise<Uint8Array> {
-    let response: Uint8Array | undefined;
-    for await (const message of this.stream(path, request, timing)) {
-      response ??= message;
-      if (path === kvMethods.List.path) break;
+    const response = new SingleResponse(this.endpoint, path !== kvMethods.List.path);
+    const end = this.#start(path, request, timing, response);
+    try {
+      return await response.message;
+    } finally {
+      end();
     }
-    if (!response) throw emptyResponseError(this.endpoint);
-    return response;
   }
 
   #currentState(): ConnectionState | undefined {

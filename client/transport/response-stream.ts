@@ -1,15 +1,60 @@
-/** Buffers the response messages of one call for an async reader; see `StreamReadOptions`. */
-import { ownCopyOf } from '../../base/bytes.ts';
+/** Takes the response messages of one call. */
+import { copyOf, ownCopyOf } from '../../base/bytes.ts';
 import type { CallEnd, CallHandler, RequestStream } from '../../net/index.ts';
-import { toCallError } from '../core/call-failures.ts';
+import { emptyResponseError, toCallError } from '../core/call-failures.ts';
 import type { KvorumCallError } from '../core/errors.ts';
 import type { StreamReadOptions } from '../core/transport.ts';
 
-export class ResponseStream implements CallHandler {
+type Call = Pick<RequestStream, 'hold' | 'cancel'>;
+
+export type ResponseReader = CallHandler & {
+  /** Call this once, before any message can arrive. */
+  attach(call: Call): void;
+  fail(failure: KvorumCallError): void;
+};
+
+function failureOf(end: CallEnd, endpoint: string): KvorumCallError | undefined {
+  return end.kind === 'responded' && end.code === 0 ? undefined : toCallError(end, endpoint);
+}
+
+/** Keeps the first message. Without `awaitsEnd`, that message is the result at once. */
+export class SingleResponse implements ResponseReader {
+  readonly message: Promise<Uint8Array>;
+  readonly fail: ResponseReader['fail'];
+  readonly #resolve: (message: Uint8Array) => void;
+  readonly #endpoint: string;
+  readonly #awaitsEnd: boolean;
+  #first: Uint8Array | undefined;
+
+  constructor(endpoint: string, awaitsEnd: boolean) {
+    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+    this.message = promise;
+    this.fail = reject;
+    this.#resolve = resolve;
+    this.#endpoint = endpoint;
+    this.#awaitsEnd = awaitsEnd;
+  }
+
+  attach(): void {}
+
+  onMessage(message: Uint8Array): void {
+    this.#first ??= copyOf(message);
+    if (!this.#awaitsEnd) this.#resolve(this.#first);
+  }
+
+  onEnd(end: CallEnd): void {
+    const failure = failureOf(end, this.#endpoint);
+    if (failure === undefined && this.#first !== undefined) this.#resolve(this.#first);
+    else this.fail(failure ?? emptyResponseError(this.#endpoint));
+  }
+}
+
+/** Buffers the messages for an async reader; see `StreamReadOptions`. */
+export class ResponseStream implements ResponseReader {
   readonly #endpoint: string;
   readonly #isNewest: StreamReadOptions['isNewest'];
   readonly #messages: Uint8Array[] = [];
-  #call: Pick<RequestStream, 'hold' | 'cancel'> | undefined;
+  #call: Call | undefined;
   #end: { readonly failure: KvorumCallError | undefined } | undefined;
   #wake: (() => void) | undefined;
 
@@ -18,8 +63,7 @@ export class ResponseStream implements CallHandler {
     this.#isNewest = isNewest;
   }
 
-  /** Call this once, before any message can arrive. */
-  attach(call: Pick<RequestStream, 'hold' | 'cancel'>): void {
+  attach(call: Call): void {
     this.#call = call;
   }
 
@@ -32,8 +76,7 @@ export class ResponseStream implements CallHandler {
   }
 
   onEnd(end: CallEnd): void {
-    const isOk = end.kind === 'responded' && end.code === 0;
-    this.#finish(isOk ? undefined : toCallError(end, this.#endpoint));
+    this.#finish(failureOf(end, this.#endpoint));
   }
 
   /** Fails the stream after its buffered messages. Cancels the call now, because the reader may never return. */

@@ -3,8 +3,10 @@
  * program that calls in a loop cannot starve the node. The number of calls is not limited; the unread bytes of each
  * are.
  */
+import { copyOf } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { KvorumError, WriteOutcome } from '../../base/errors.ts';
+import { InFlight } from '../../base/in-flight.ts';
 import type {
   CallEnd,
   CallFailure,
@@ -31,7 +33,9 @@ export type InProcessServerDeps = {
 
 export class InProcessServer {
   readonly #deps: InProcessServerDeps;
-  readonly #calls = new Set<InProcessCall>();
+  /** The calls in flight of each open connection. */
+  readonly #connections = new Set<InFlight<InProcessCall>>();
+  #callCount = 0;
   #failure: ((outcome: WriteOutcome) => KvorumError) | undefined;
 
   constructor(deps: InProcessServerDeps) {
@@ -44,35 +48,25 @@ export class InProcessServer {
       authorization: token === undefined ? undefined : `Bearer ${token}`,
       database: undefined,
     };
-    const calls = new Set<InProcessCall>();
-    let isOpen = true;
+    const calls = new InFlight<InProcessCall>();
+    const connections = this.#connections.add(calls);
+    const link = { ...this.#deps, head, calls };
     return {
       get isOpen() {
-        return isOpen;
+        return connections.has(calls);
       },
       get callsInFlight() {
         return calls.size;
       },
-      stream: (path, handler, options) => {
-        const timeoutMs = options?.timeoutMs;
-        const call = this.#begin(path, handler, {
-          head,
-          timeoutMs: timeoutMs === Infinity ? undefined : timeoutMs,
-          onClosed: () => {
-            calls.delete(call);
-            this.#calls.delete(call);
-          },
-        });
-        calls.add(call);
-        this.#calls.add(call);
-        return call.request;
+      stream: (path, client, options) => {
+        const timeoutMs = options?.timeoutMs === Infinity ? undefined : options?.timeoutMs;
+        const call = new InProcessCall(client, { id: this.#callCount++, timeoutMs }, link);
+        return call.open(this.#handlerOf(path));
       },
       checkAlive: () => undefined,
       close: () => {
-        isOpen = false;
-        for (const call of calls) {
-          call.abort({ kind: 'unknown', reason: 'lost', message: 'the connection was closed' });
-        }
+        connections.delete(calls);
+        abortAll(calls, { kind: 'unknown', reason: 'lost', message: 'the connection was closed' });
       },
     };
   }
@@ -81,25 +75,21 @@ export class InProcessServer {
   end(failure: (outcome: WriteOutcome) => KvorumError): void {
     this.#failure ??= failure;
     const end = toCallEnd(toCallFailure(failure('unknown')));
-    for (const call of this.#calls) call.abort(end);
+    for (const calls of this.#connections) abortAll(calls, end);
   }
 
-  #begin(
-    path: string,
-    client: CallHandler,
-    options: Pick<ServerCall, 'head' | 'timeoutMs'> & { readonly onClosed: () => void },
-  ): InProcessCall {
-    const { clock, handlers, whenReady } = this.#deps;
-    const failure = this.#failure && toCallFailure(this.#failure('not-applied'));
-    const handler = failure === undefined ? handlers.get(path) : refusing(failure);
-    return new InProcessCall(handler ?? refusing(unknownMethod(path)), client, {
-      ...options,
-      clock,
-      whenReady,
-    });
+  #handlerOf(path: string): MethodHandler {
+    if (this.#failure) return refusing(toCallFailure(this.#failure('not-applied')));
+    return this.#deps.handlers.get(path) ?? refusing(unknownMethod(path));
   }
 }
 
+/** In the order in which the calls began. */
+function abortAll(calls: InFlight<InProcessCall>, end: CallEnd): void {
+  for (const [, call] of [...calls.entries()].toSorted(([a], [b]) => a - b)) call.abort(end);
+}
+
+const ok: CallEnd = { kind: 'responded', code: grpcCodes.OK, message: '' };
 const noBytes = Buffer.alloc(0);
 
 /** Fails at once, since the request may never complete. */
@@ -120,61 +110,65 @@ function toCallEnd({ code, message, details }: CallFailure): CallEnd {
   return { kind: 'responded', code, message, ...(details !== undefined && { details }) };
 }
 
-/** Both sides of one call. */
+/** What the calls of one connection share. */
+type Link = InProcessServerDeps & {
+  readonly head: ServerCall['head'];
+  readonly calls: InFlight<InProcessCall>;
+};
+
+/** The handler's side of one call. */
 class InProcessCall implements ServerCall {
   readonly head: ServerCall['head'];
   readonly timeoutMs: number | undefined;
   onCancelled: (() => void) | undefined = undefined;
-  readonly request: RequestStream;
-  readonly #client: CallHandler;
-  readonly #clock: Clock;
-  readonly #onClosed: () => void;
   /** The client has been notified of the end, and receives nothing more. */
-  #isClientDone = false;
+  isClientDone = false;
+  readonly #id: number;
+  readonly #client: CallHandler;
+  readonly #link: Link;
   /** The handler has ended the call. */
   #isHandlerDone = false;
   #isHeld = false;
   #unreadBytes = 0;
   /** The handler's `onSent` callbacks, deferred until the client reads. */
-  #waiting: (() => void)[] = [];
+  #waiting: (() => void)[] | undefined;
 
   constructor(
-    handler: MethodHandler,
     client: CallHandler,
-    options: {
-      readonly clock: Clock;
-      readonly whenReady: InProcessServerDeps['whenReady'];
-      readonly head: ServerCall['head'];
-      readonly timeoutMs: number | undefined;
-      readonly onClosed: () => void;
-    },
+    { id, timeoutMs }: { readonly id: number; readonly timeoutMs: number | undefined },
+    link: Link,
   ) {
-    this.head = options.head;
+    this.head = link.head;
+    this.timeoutMs = timeoutMs;
+    this.#id = id;
     this.#client = client;
-    this.#clock = options.clock;
-    this.timeoutMs = options.timeoutMs;
-    this.#onClosed = options.onClosed;
-    const sink = handler.kind === 'stream' ? handler.open(this) : this.#single(handler);
-    this.request = this.#requestTo(sink, options.whenReady);
+    this.#link = link;
+  }
+
+  /** Returns the client's side. */
+  open(handler: MethodHandler): RequestStream {
+    this.#link.calls.set(this.#id, this);
+    const sink = handler.kind === 'stream' ? handler.open(this) : new SingleRequest(this, handler);
+    return new InProcessRequest(this, sink, this.#link);
   }
 
   get isCancelled(): boolean {
-    return this.#isClientDone && !this.#isHandlerDone;
+    return this.isClientDone && !this.#isHandlerDone;
   }
 
   tryRespond(message: Uint8Array): boolean {
-    this.tryWrite(message, () => undefined);
-    this.end();
+    this.#finish(ok, copyOf(message));
     return true;
   }
 
   tryWrite(message: Uint8Array, onSent: () => void): boolean {
-    if (this.#isClientDone || this.#isHandlerDone) return true;
-    const copy = Buffer.from(message);
+    if (this.isClientDone || this.#isHandlerDone) return true;
+    const copy = copyOf(message);
     this.#unreadBytes += copy.length;
-    this.#later(() => {
+    this.#link.clock.soon(() => {
+      if (this.isClientDone) return;
       this.#client.onMessage(copy);
-      if (this.#isHeld && this.#unreadBytes > unreadBytesMax) this.#waiting.push(onSent);
+      if (this.#isHeld && this.#unreadBytes > unreadBytesMax) (this.#waiting ??= []).push(onSent);
       else onSent();
     });
     return true;
@@ -186,99 +180,125 @@ class InProcessCall implements ServerCall {
   }
 
   end(): void {
-    this.#finish({ kind: 'responded', code: grpcCodes.OK, message: '' });
+    this.#finish(ok);
   }
 
   fail(failure: CallFailure): void {
     this.#finish(toCallEnd(failure));
   }
 
+  hold(isHeld: boolean): void {
+    this.#isHeld = isHeld;
+    if (isHeld) return;
+    this.#unreadBytes = 0;
+    for (const wake of this.#waiting?.splice(0) ?? []) wake();
+  }
+
   /** Ends the call for the client with `end`, and cancels the handler. */
   abort(end: CallEnd): void {
-    if (this.#isClientDone) return;
-    this.#isClientDone = true;
-    this.#waiting = [];
-    this.#onClosed();
-    this.#client.onEnd(end);
+    if (this.isClientDone) return;
+    this.#waiting = undefined;
+    this.#endForClient(end);
     if (!this.#isHandlerDone) this.onCancelled?.();
   }
 
-  #finish(end: CallEnd): void {
+  #finish(end: CallEnd, last?: Buffer): void {
     if (this.#isHandlerDone) return;
     this.#isHandlerDone = true;
-    this.#later(() => {
-      this.#isClientDone = true;
-      this.#onClosed();
-      this.#client.onEnd(end);
+    this.#link.clock.soon(() => {
+      if (last !== undefined && !this.isClientDone) this.#client.onMessage(last);
+      this.#endForClient(end);
     });
   }
 
-  #later(callback: () => void): void {
-    this.#clock.soon(() => {
-      if (!this.#isClientDone) callback();
-    });
+  #endForClient(end: CallEnd): void {
+    if (this.isClientDone) return;
+    this.isClientDone = true;
+    this.#link.calls.delete(this.#id);
+    this.#client.onEnd(end);
+  }
+}
+
+type SingleHandler = Extract<MethodHandler, { readonly kind: 'single' }>;
+
+class SingleRequest implements RequestSink {
+  readonly #call: ServerCall;
+  readonly #handler: SingleHandler;
+  #request: Buffer = noBytes;
+
+  constructor(call: ServerCall, handler: SingleHandler) {
+    this.#call = call;
+    this.#handler = handler;
   }
 
-  #single(handler: Extract<MethodHandler, { readonly kind: 'single' }>): RequestSink {
-    let request: Buffer = noBytes;
-    return {
-      onMessage: (message) => {
-        request = message;
-        return undefined;
-      },
-      onEnd: () => {
-        handler.handle(this, request);
-        // A stream must not keep the request's pool alive.
-        request = noBytes;
-      },
-    };
+  onMessage(message: Buffer): undefined {
+    this.#request = message;
   }
 
-  /** Delivers messages to the sink in order, each after it has finished with the previous one. */
-  #requestTo(sink: RequestSink, whenReady: InProcessServerDeps['whenReady']): RequestStream {
-    const unread: (() => Promise<void> | undefined)[] = [];
-    let isBusy = false;
-    const drain = (): void => {
-      while (!isBusy && !this.isCancelled) {
-        const busy = unread.shift()?.();
-        if (busy === undefined && unread.length === 0) return;
-        if (busy === undefined) continue;
-        isBusy = true;
-        void busy.then(() => {
-          isBusy = false;
-          drain();
-        });
+  onEnd(): void {
+    this.#handler.handle(this.#call, this.#request);
+    // A stream must not keep the request's pool alive.
+    this.#request = noBytes;
+  }
+}
+
+/** The client's side of one call. Delivers messages to the sink in order, each after the sink has finished with the previous one. */
+class InProcessRequest implements RequestStream {
+  readonly #call: InProcessCall;
+  readonly #sink: RequestSink;
+  readonly #link: Link;
+  /** A promise is waited for. */
+  readonly #unread: (Buffer | Promise<void> | 'end')[] = [];
+  #isBusy = false;
+
+  constructor(call: InProcessCall, sink: RequestSink, link: Link) {
+    this.#call = call;
+    this.#sink = sink;
+    this.#link = link;
+  }
+
+  write(message: Uint8Array, onWritten: () => void): void {
+    if (this.#call.isClientDone) return;
+    this.#pass(copyOf(message));
+    this.#link.clock.soon(onWritten);
+  }
+
+  end(last?: Uint8Array): void {
+    if (this.#call.isClientDone) return;
+    if (last !== undefined) this.#pass(copyOf(last));
+    this.#pass('end');
+  }
+
+  cancel(message: string): void {
+    this.#call.abort({ kind: 'unknown', reason: 'timeout', message });
+  }
+
+  hold(isHeld: boolean): void {
+    this.#call.hold(isHeld);
+  }
+
+  #pass(next: Buffer | 'end'): void {
+    const ready = this.#link.whenReady?.();
+    if (ready !== undefined) this.#unread.push(ready);
+    this.#unread.push(next);
+    this.#drain();
+  }
+
+  #drain(): void {
+    while (!this.#isBusy && !this.#call.isCancelled) {
+      const next = this.#unread.shift();
+      if (next === undefined) return;
+      if (next === 'end') {
+        this.#sink.onEnd();
+        continue;
       }
-    };
-    const pass = (act: () => Promise<void> | undefined): void => {
-      const ready = whenReady?.();
-      if (ready !== undefined) unread.push(() => ready);
-      unread.push(act);
-      drain();
-    };
-    return {
-      write: (message, onWritten) => {
-        if (this.#isClientDone) return;
-        const copy = Buffer.from(message);
-        pass(() => sink.onMessage(copy));
-        this.#clock.soon(onWritten);
-      },
-      end: (last) => {
-        if (this.#isClientDone) return;
-        const copy = last && Buffer.from(last);
-        if (copy !== undefined) pass(() => sink.onMessage(copy));
-        pass(() => {
-          sink.onEnd();
-          return undefined;
-        });
-      },
-      cancel: (why) => this.abort({ kind: 'unknown', reason: 'timeout', message: why }),
-      hold: (isHeld) => {
-        this.#isHeld = isHeld;
-        if (isHeld) return;
-        this.#unreadBytes = 0;
-        for (const wake of this.#waiting.splice(0)) wake();
-      },
-    };
+      const busy = 'then' in next ? next : this.#sink.onMessage(next);
+      if (busy === undefined) continue;
+      this.#isBusy = true;
+      void busy.then(() => {
+        this.#isBusy = false;
+        this.#drain();
+      });
+    }
   }
 }
