@@ -18,6 +18,7 @@ export {
 export { denoRecord, NodeBuffer, readHostObject } from './host-objects.ts';
 export { isPartial, trimmerOf, type Trim } from './partial-views.ts';
 export { notPlain, readPlain } from './plain-reader.ts';
+export { writePlain } from './plain-writer.ts';
 export { PortableValues } from './portable.ts';
 export { ScalarReader } from './scalar-reader.ts';
 export { serialize, serializeOwnBytes } from './serialize.ts';

@@ -1,15 +1,41 @@
 /** Writes tags, numbers and strings, in the forms that V8 chooses. */
+import { allocate } from '../../base/byte-arrays.ts';
 import { tags } from './format.ts';
 
 const double = new DataView(new ArrayBuffer(8));
 const doubleBytes = new Uint8Array(double.buffer);
 
+/** A larger buffer is not reused. */
+const keptBytesMax = 128 * 1024;
+/** The buffer of the last writer that has finished. A getter may start another writer meanwhile. */
+let spare: Uint8Array | undefined;
+
+/** Must not be used after it has finished. */
 export class ScalarWriter {
-  #bytes = new Uint8Array(64);
+  #bytes = spare ?? new Uint8Array(2048);
   #length = 0;
 
+  constructor() {
+    spare = undefined;
+  }
+
+  get length(): number {
+    return this.#length;
+  }
+
   finish(): Uint8Array {
-    return this.#bytes.slice(0, this.#length);
+    return this.#finishInto(new Uint8Array(this.#length));
+  }
+
+  /** Like `finish`, for a result that lives briefly. */
+  finishPooled(): Uint8Array {
+    return this.#finishInto(allocate(this.#length));
+  }
+
+  #finishInto(copy: Uint8Array): Uint8Array {
+    copy.set(this.#bytes.subarray(0, this.#length));
+    if (this.#bytes.length <= keptBytesMax) spare = this.#bytes;
+    return copy;
   }
 
   /** Writes a tag, and then unsigned 32-bit integers. */
@@ -48,10 +74,23 @@ export class ScalarWriter {
   }
 
   writeString(text: string): void {
-    const isWide = /[\u0100-\uFFFF]/.test(text);
+    const { length } = text;
     const start = this.#length;
-    this.writeTag(isWide ? tags.utf16 : tags.latin1, text.length * (isWide ? 2 : 1));
-    if (isWide && this.#length % 2 === 1) {
+    this.writeTag(tags.latin1, length).#reserve(length);
+    const bytes = this.#bytes;
+    const from = this.#length;
+    for (let at = 0; at < length; at += 1) {
+      const unit = text.charCodeAt(at);
+      if (unit > 0xff) return this.#writeWide(text, start);
+      bytes[from + at] = unit;
+    }
+    this.#length += length;
+  }
+
+  #writeWide(text: string, start: number): void {
+    this.#length = start;
+    this.writeTag(tags.utf16, text.length * 2);
+    if (this.#length % 2 === 1) {
       // V8 aligns the characters.
       this.#length = start;
       this.writeTag(tags.padding).writeTag(tags.utf16, text.length * 2);
@@ -59,7 +98,7 @@ export class ScalarWriter {
     for (let at = 0; at < text.length; at += 1) {
       const unit = text.charCodeAt(at);
       this.#writeByte(unit);
-      if (isWide) this.#writeByte(unit >> 8);
+      this.#writeByte(unit >> 8);
     }
   }
 
@@ -77,7 +116,7 @@ export class ScalarWriter {
   #reserve(count: number): void {
     if (this.#length + count <= this.#bytes.length) return;
     const grown = new Uint8Array(4 * this.#length + count);
-    grown.set(this.#bytes);
+    grown.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = grown;
   }
 }

@@ -2,9 +2,16 @@
  * Serializes a value as Deno KV does, but throws where Deno would acknowledge a value and lose its contents. The runtime's
  * own V8 comes first, because it is faster than the portable codec and recognizes proxies and host objects.
  */
+import { isProxy } from 'node:util/types';
 import { Serializer } from 'node:v8';
 import { classOf, isBlob } from '../../base/realms.ts';
-import { isPartial, tags, toCommonVersion, viewsByTag } from '../../api/values/index.ts';
+import {
+  isPartial,
+  tags,
+  toCommonVersion,
+  viewsByTag,
+  writePlain,
+} from '../../api/values/index.ts';
 import { denoSerializer } from '../internal/deno-runtime.ts';
 import { objectsIn } from './lost-contents.ts';
 import { withOwnBytes } from './own-bytes.ts';
@@ -21,9 +28,9 @@ const viewTypeTags = new Set([...viewsByTag.keys()].map((tag) => tag.charCodeAt(
 
 /** Throws `TypeError` for a value that cannot be stored, such as a function or a `Blob`. */
 export function serializeV8(value: unknown): Uint8Array {
-  return toCommonVersion(
-    denoSerializer === undefined ? writeInNode(value) : writeInDeno(value, denoSerializer),
-  );
+  // Deno's own serializer needs no object of its own for each value.
+  if (denoSerializer !== undefined) return toCommonVersion(writeInDeno(value, denoSerializer));
+  return writePlain(value, isProxy) ?? toCommonVersion(writeInNode(value));
 }
 
 function writeInDeno(
