@@ -127,12 +127,15 @@ export class MessageReader {
   #varint(): number {
     let low = 0;
     this.#high = 0;
-    for (let shift = 0; shift < 7 * varintBytesMax; shift += 7) {
-      const byte = this.#bytes[this.#take(1)] ?? 0;
+    for (let count = 0, shift = 0; count < varintBytesMax; count += 1, shift += 7) {
+      const byte = this.#bytes[this.#at + count] ?? 0;
       const bits = byte & 0x7f;
       if (shift < 32) low |= bits << shift;
       if (shift >= 28) this.#high |= shift === 28 ? bits >> 4 : bits << (shift - 32);
-      if (byte < 0x80) return low;
+      if (byte >= 0x80) continue;
+      // One check of the bounds, for all bytes.
+      this.#take(count + 1);
+      return low;
     }
     throw new RangeError('invalid varint encoding');
   }

@@ -32,6 +32,14 @@ export class MessageWriter {
     return writer;
   }
 
+  /** Writes a field's number and wire type. Nearly all take one byte. */
+  tag(value: number): this {
+    if (value > 0x7f) return this.uint32(value);
+    this.#reserve(1);
+    this.#bytes[this.#length++] = value;
+    return this;
+  }
+
   uint32(value: number): this {
     this.#reserve(varintBytesMax);
     this.#length = this.#varintAt(this.#length, value >>> 0);
@@ -40,15 +48,16 @@ export class MessageWriter {
 
   /** A negative value takes ten bytes. */
   int32(value: number): this {
-    return this.int64(value | 0);
+    return this.uint64(value | 0);
   }
 
   bool(value: boolean): this {
     return this.uint32(value ? 1 : 0);
   }
 
+  /** A number below 2^32 needs no division into halves. */
   uint64(value: number): this {
-    return this.int64(value);
+    return value >>> 0 === value ? this.uint32(value) : this.int64(value);
   }
 
   int64(value: number): this {

@@ -168,7 +168,8 @@ export class NodeLoop<Result> {
     if (this.#isTurnScheduled || this.#state !== 'running') return;
     const { clock } = this.#deps;
     this.#isTurnScheduled = true;
-    clock.soon(this.#onTurn, clock.monotonic() < this.#core.nextDeadline());
+    const now = clock.monotonic();
+    clock.soon(this.#onTurn, now < this.#timer.dueAt || now < this.#core.nextDeadline());
   }
 
   readonly #onTurn = (): void => {
@@ -193,7 +194,7 @@ export class NodeLoop<Result> {
     requests.reads.failUnleased(core, now);
     this.#propose(now);
     requests.operator.run(core, nodeClock);
-    requests.reads.request(core, clock.monotonic());
+    if (requests.reads.isWaiting) requests.reads.request(core, clock.monotonic());
     const wasIdle = this.#writes.isIdle && applyQueue.isEmpty && !requests.reads.mayNeedApply;
     if (core.hasReady()) this.#perform(core.takeReady());
     // The leader waits for a follower's write, and applying now would delay its completion callback. The turn that
@@ -201,10 +202,10 @@ export class NodeLoop<Result> {
     const isWriting = !this.#writes.isIdle;
     if (wasIdle && isWriting && core.role === 'follower') applyQueue.skip();
     else applyQueue.run();
-    requests.reads.expire(clock.monotonic());
+    requests.reads.expire(now);
     requests.operator.observe(core, nodeClock);
     this.#parts.spooler?.onTurn();
-    if (core.hasReady() || this.#hasInput()) this.schedule();
+    if (this.#hasInput() || core.hasReady()) this.schedule();
     this.#timer.arm();
   }
 

@@ -17,6 +17,11 @@ export class WakeTimer {
     this.#deps = deps;
   }
 
+  /** No later than the deadline at the last `arm`. */
+  get dueAt(): number {
+    return this.#dueAt;
+  }
+
   /** Must be called after anything that may bring the deadline forward. */
   arm(): void {
     const { clock, nextDeadline, onDue } = this.#deps;

@@ -4,7 +4,7 @@
  */
 import type { CallEnd } from '../../base/call-end.ts';
 import { viewAt } from '../../base/bytes.ts';
-import { messagePrefixBytes } from '../http2/frames.ts';
+import { loadUInt32, messagePrefixBytes } from '../http2/frames.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 
 export type { CallEnd };
@@ -69,7 +69,7 @@ export class Call {
     let at = 0;
     this.#neededBytes = messagePrefixBytes;
     while (bytes.length - at >= messagePrefixBytes) {
-      const messageBytes = bytes.readUInt32BE(at + 1);
+      const messageBytes = loadUInt32(bytes, at + 1);
       if (bytes[at] !== 0) return 'the message is compressed, which was not offered';
       if (messageBytes > messageBytesMax) return `the message has ${messageBytes} bytes`;
       const start = at + messagePrefixBytes;

@@ -5,7 +5,7 @@
 import { copyOf, sliceOf } from '../../base/bytes.ts';
 import type { Party } from '../../base/fair-share.ts';
 import { grpcCodes } from '../../base/error-codes.ts';
-import { errorCode, messagePrefixBytes } from '../http2/frames.ts';
+import { errorCode, loadUInt32, messagePrefixBytes } from '../http2/frames.ts';
 import type { ServerBounds, ServerLoad, Quota } from '../socket/server-limits.ts';
 import { GrowingBuffer } from '../socket/growing-buffer.ts';
 import type { ReadScheduler } from '../socket/read-scheduler.ts';
@@ -458,7 +458,7 @@ export class ServerStream implements ServerCall, Stream {
 
   #checkPrefix(bytes: Buffer, at: number): CallFailure | undefined {
     const messageBytesMax = this.#sink?.messageBytesMax ?? this.#bounds.messageBytesMax;
-    const length = bytes.readUInt32BE(at + 1);
+    const length = loadUInt32(bytes, at + 1);
     if (bytes[at] !== 0) {
       const message = 'compressed messages are not supported';
       return { code: grpcCodes.UNIMPLEMENTED, message, sendsAcceptEncoding: true };
@@ -506,6 +506,6 @@ function cardinality(message: string): CallFailure {
 /** Returns the end offset of the message at `at`, if it is complete. */
 function endOfMessage(payload: Buffer, at: number): number | undefined {
   if (payload.length - at < messagePrefixBytes) return undefined;
-  const end = at + messagePrefixBytes + payload.readUInt32BE(at + 1);
+  const end = at + messagePrefixBytes + loadUInt32(payload, at + 1);
   return end <= payload.length ? end : undefined;
 }

@@ -206,6 +206,12 @@ function storeUInt32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value;
 }
 
+/** `readUInt32BE` without its checks. The caller checks the bounds. */
+export function loadUInt32(bytes: Uint8Array, at: number): number {
+  const low = ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0);
+  return (bytes[at] ?? 0) * 0x1_00_00_00 + low;
+}
+
 /** Splits a byte stream into frames. Buffers at most one incomplete frame. */
 export class FrameReader {
   /** Holds the incomplete frame. It is reused while every read ends inside one. */
@@ -272,7 +278,7 @@ function readFrames(
   const { buffer, byteOffset } = bytes;
   let at = from;
   while (bytes.length - at >= frameHeaderBytes) {
-    const lengthAndType = bytes.readUInt32BE(at);
+    const lengthAndType = loadUInt32(bytes, at);
     const payloadBytes = lengthAndType >>> 8;
     if (payloadBytes > frameBytesMax) {
       throw new PeerProtocolError(
@@ -287,8 +293,8 @@ function readFrames(
     if (stopsBefore?.(type) === true) return bytes.subarray(at);
     onFrame({
       type,
-      flags: bytes.readUInt8(at + 4),
-      streamId: bytes.readUInt32BE(at + 5) & 0x7fffffff,
+      flags: bytes[at + 4] ?? 0,
+      streamId: loadUInt32(bytes, at + 5) & 0x7fffffff,
       payload: viewAt(buffer, byteOffset + start, payloadBytes),
     });
     at = end;

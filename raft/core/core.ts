@@ -170,13 +170,13 @@ export class RaftCore {
   }
 
   nextDeadline(): MonotonicMs {
-    const { role, deadline } = this.#election;
+    const { role } = this.#election;
     const commitWriteAt = this.#ready.nextDeadline;
     if (role.kind === 'leader') return asMonotonicMs(Math.min(role.nextDeadline, commitWriteAt));
     // A node that slept until its election deadline could not distinguish a silent leader from its own pause (T-6).
     const wakeAt = this.#lastInputAt + this.#shared.config.pauseSuspectMs / 2;
     const readsAt = role.kind === 'follower' ? role.nextDeadline : Infinity;
-    return asMonotonicMs(Math.min(deadline, wakeAt, commitWriteAt, readsAt));
+    return asMonotonicMs(Math.min(this.#election.deadline, wakeAt, commitWriteAt, readsAt));
   }
 
   hasReady(): boolean {

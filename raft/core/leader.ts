@@ -299,8 +299,10 @@ export class Leader {
 
   get hasOutgoing(): boolean {
     if (this.#isHeartbeatDue) return true;
+    const { all } = this.#peers;
+    if (all.size === 0) return false;
     const log = this.#logPosition();
-    for (const progress of this.#peers.all.values()) {
+    for (const progress of all.values()) {
       if (progress.due(log) !== undefined) return true;
     }
     return false;
@@ -325,12 +327,13 @@ export class Leader {
 
   #onAppendAccepted(from: NodeId, message: MessageOf<'appendAccepted'>, now: MonotonicMs): void {
     const progress = this.#recordContact(from, message.round, now);
-    const { log } = this.#shared.persistence;
+    const { log, commitIndex } = this.#shared.persistence;
     if (progress === undefined || message.matchIndex > log.last.index) return;
     const maySkip = progress.maySkipLog;
     const hasAdvanced = progress.onAccepted(message.matchIndex, this.#rounds.current);
     this.reconfiguration.onContact(from, undefined, now);
-    if (hasAdvanced) this.#advanceCommit();
+    // The slower follower acknowledges what is committed already.
+    if (hasAdvanced && message.matchIndex > commitIndex) this.#advanceCommit();
     // A peer whose log connects to ours no longer needs the snapshot.
     if (
       progress.state === 'snapshot' &&
@@ -487,8 +490,10 @@ export class Leader {
     const { log, commitIndex } = this.#shared.persistence;
     const { isCommitNoticeDue } = this.#pacing;
     // A transfer target needs the whole log, and a new quorum may need a follower that the last commit did not.
-    const isSteady = this.transferTarget === undefined && !this.reconfiguration.isUnderWay;
-    const maySpareWait = isSteady && this.#pacing.maySpareWait;
+    const maySpareWait =
+      this.#pacing.maySpareWait &&
+      this.transferTarget === undefined &&
+      !this.reconfiguration.isUnderWay;
     return { lastIndex: log.last.index, commitIndex, isCommitNoticeDue, maySpareWait };
   }
 

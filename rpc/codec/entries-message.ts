@@ -113,12 +113,19 @@ export function encodeGetMessage(
   readAt: ReadAtFields,
 ): Uint8Array {
   let total = readAtBytes(readAt);
-  let position = 0;
-  for (const key of keys) total += fieldBytes(foundBytes(key, found[position++]));
+  const sizes: number[] = [];
+  for (const key of keys) {
+    const size = foundBytes(key, found[sizes.length]);
+    sizes.push(size);
+    total += fieldBytes(size);
+  }
   const message = Buffer.allocUnsafe(total);
   let at = 0;
-  position = 0;
-  for (const key of keys) at = writeFound(message, at, key, found[position++]);
+  let position = 0;
+  for (const key of keys) {
+    at = writeTagged(message, at, responseEntries, sizes[position] ?? 0);
+    at = writeFound(message, at, key, found[position++]);
+  }
   writeReadAt(message, at, readAt);
   return message;
 }
@@ -133,8 +140,7 @@ function writeFound(
   key: Uint8Array,
   entry: StoredEntry | undefined,
 ): number {
-  let at = writeTagged(message, start, responseEntries, foundBytes(key, entry));
-  at = writeBytes(message, at, entryKey, key);
+  let at = writeBytes(message, start, entryKey, key);
   if (entry === undefined) return at;
   const { bytes, encoding } = entry.value;
   at = writeTagged(message, at, entryValue, valueBytes(bytes.length));
@@ -189,7 +195,7 @@ function writeEntries(
 function writeValue(message: Buffer, start: number, record: string, dataBytes: number): number {
   let at = writeTagged(message, start, entryValue, valueBytes(dataBytes));
   at = writeTagged(message, at, valueData, dataBytes);
-  writeRecordValue(record, message, at);
+  writeRecordValue(record, message, at, dataBytes);
   return writeTagged(message, at + dataBytes, valueEncoding, recordEncodingNumber(record));
 }
 

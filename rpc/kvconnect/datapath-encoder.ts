@@ -160,7 +160,7 @@ function writeListed(message: Buffer, start: number, { key, record }: ListedEntr
   const valueLength = recordValueBytes(record);
   let at = writeText(message, start, entryKey, key);
   at = writeTagged(message, at, entryValue, valueLength);
-  writeRecordValue(record, message, at);
+  writeRecordValue(record, message, at, valueLength);
   at = writeTagged(message, at + valueLength, entryEncoding, recordEncodingNumber(record));
   at = writeTagged(message, at, entryVersionstamp, versionstampBytes);
   writeRecordVersionstamp(record, message, at);

@@ -161,9 +161,10 @@ function headerLength(record: RecordText): number {
 
 export function decodeRecord(record: RecordText): StoredEntry {
   const encoding = recordEncoding(record);
-  const bytes = Buffer.allocUnsafe(versionstampBytes + valueBytesOf(record));
+  const valueBytes = valueBytesOf(record);
+  const bytes = Buffer.allocUnsafe(versionstampBytes + valueBytes);
   writeRecordVersionstamp(record, bytes, 0);
-  writeRecordValue(record, bytes, versionstampBytes);
+  writeRecordValue(record, bytes, versionstampBytes, valueBytes);
   const { buffer, byteOffset, length } = bytes;
   const value = {
     bytes: viewAt(buffer, byteOffset + versionstampBytes, length - versionstampBytes),
@@ -226,14 +227,19 @@ export function valueBytesOf(record: RecordText, cutBytes = 0): number {
   return isRaw(record) ? length : (length * 3) >> 2;
 }
 
-/** Decodes the value into `target` at `at`, which must have `recordValueBytes` bytes free. */
-export function writeRecordValue(record: RecordText, target: Buffer, at: number): void {
+/** Decodes the value into `target` at `at`, which must have `length` bytes free: the result of `recordValueBytes`. */
+export function writeRecordValue(
+  record: RecordText,
+  target: Buffer,
+  at: number,
+  length: number,
+): void {
   const written = target.write(
     record.slice(headerLength(record)),
     at,
     isRaw(record) ? 'latin1' : 'base64url',
   );
-  if (written !== valueBytesOf(record)) {
+  if (written !== length) {
     throw new CorruptionError('the value of a stored record is malformed');
   }
 }

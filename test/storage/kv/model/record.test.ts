@@ -87,7 +87,7 @@ test('a malformed record is reported as corrupt', () => {
   const noStamp = record.replace('0', 'x');
   expect(() => decodeRecord(noStamp)).toThrow('the versionstamp of a stored record is malformed');
   const noValue = record.replace(/.$/, '*');
-  expect(() => writeRecordValue(noValue, Buffer.alloc(256), 0)).toThrow(
+  expect(() => writeRecordValue(noValue, Buffer.alloc(256), 0, recordValueBytes(noValue))).toThrow(
     'the value of a stored record is malformed',
   );
 });
