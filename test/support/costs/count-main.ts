@@ -1,49 +1,17 @@
 /** The process of `countCosts`. Each run has a new node in memory and a new client, on one manual clock. */
 import { Session } from 'node:inspector/promises';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import timers from 'node:timers';
-import { compileFunction } from 'node:vm';
 import { pause } from '../../../base/clock.ts';
-import type { Timer } from '../../../base/clock.ts';
 import type { Kv } from '../../../client/index.ts';
 import type { EmbeddedNode } from '../../../node/embedded/embedded-services.ts';
 import { idioms } from '../../client/costs/idioms.ts';
 import type { Idiom } from '../../client/costs/idioms.ts';
 import { ManualClock } from '../manual-clock.ts';
 import { seededRandom } from '../seeded-random.ts';
-import type { Bundles, ClientName, Cost, Costs, CostsByIdiom } from './count.ts';
+import type { ClientName, Cost, Costs, CostsByIdiom } from './count.ts';
 import { fetchThrough, LockstepLink, roundTripMs } from './lockstep-link.ts';
+import { load, sandbox, useManualTime } from './sandbox.ts';
 
-/** Defined before this program's text. */
-declare const bundles: Bundles;
-
-const clientsFile = join(bundles.root, 'clients.cjs');
 const profiler = new Session();
-let clock = new ManualClock();
-let embedded: EmbeddedNode | undefined;
-
-function useManualTime(): void {
-  Object.assign(timers, {
-    setTimeout: (callback: () => void, delayMs: number) => ({
-      ...clock.after(delayMs, callback),
-      unref: () => undefined,
-    }),
-    clearTimeout: (timer?: Timer) => timer?.cancel(),
-    setImmediate: (callback: () => void) => clock.soon(callback),
-  });
-  Object.assign(Object.getPrototypeOf(performance), { now: () => clock.monotonic() });
-}
-
-function load(code: string, filename: string) {
-  const module = { exports: Object.create(null) };
-  const requireFile = createRequire(filename);
-  const require = (name: string): unknown =>
-    name === '../node/index.ts' ? { openMemoryNode: () => embedded } : requireFile(name);
-  const scope = { module, require, __filename: filename, manualNow: () => clock.wall() };
-  compileFunction(code, Object.keys(scope), { filename })(...Object.values(scope));
-  return module.exports;
-}
 
 /** Returns the client's work since the last call. V8 counts nested ranges, and omits those that have their parent's count. */
 async function takeWork(): Promise<number> {
@@ -70,20 +38,20 @@ async function appendEntry(kv: Kv): Promise<number> {
 
 async function main(): Promise<void> {
   useManualTime();
-  const { openMemoryNode } = load(bundles.node, join(bundles.root, 'node.cjs'));
+  const { openMemoryNode } = load('node');
   profiler.connect();
   await profiler.post('Profiler.enable');
   await profiler.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-  const clients = load(bundles.clients, clientsFile);
+  const clients = load('clients');
 
   const count = async (client: ClientName, idiom: Idiom, size: number): Promise<Cost> => {
-    clock = new ManualClock();
+    const clock = (sandbox.clock = new ManualClock());
     const random = seededRandom(1);
     Math.random = () => random.next();
     const link = new LockstepLink(clock);
     const node: EmbeddedNode = await link.finish(openMemoryNode({ clock, random }));
     const connect = () => link.hold(node.connect());
-    embedded = { connect, close: () => Promise.resolve() };
+    sandbox.embedded = { connect, close: () => Promise.resolve() };
     const kv: Kv = await link.finish(
       client === 'main'
         ? clients.main.openKv(':memory:')
