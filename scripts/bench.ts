@@ -7,6 +7,10 @@ await runScenario('bench', {
     "gets, lists, counts, writes and YCSB's mixes, compared with PostgreSQL",
     () => import('./bench/scenarios/postgres.ts'),
   ],
+  breadth: [
+    "every feature through every interface and runtime, compared with Deno's SQLite",
+    () => import('./bench/scenarios/breadth.ts'),
+  ],
   footprint: [
     'space on disk and bytes written, compared with PostgreSQL',
     () => import('./bench/scenarios/footprint.ts'),

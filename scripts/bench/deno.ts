@@ -19,7 +19,12 @@ export async function runProgram<T>(command: readonly string[], env: Environment
   return JSON.parse(stdout) as T;
 }
 
+export const denoEnv = { DENO_NO_UPDATE_CHECK: '1' };
+
+export function denoCommand(): readonly string[] {
+  return [findDeno(), 'run', '-A', '--unstable-kv', '--no-lock'];
+}
+
 export async function runDeno<T>(args: readonly string[], env: Environment): Promise<T> {
-  const command = [findDeno(), 'run', '-A', '--unstable-kv', '--no-lock', ...args];
-  return await runProgram<T>(command, { DENO_NO_UPDATE_CHECK: '1', ...env });
+  return await runProgram<T>([...denoCommand(), ...args], { ...denoEnv, ...env });
 }
