@@ -17,11 +17,11 @@ const chartSecrets = join(tree, 'cmd', 'init', 'chart-secrets-job.js');
 const outdir = join(tree, 'bundle');
 
 /**
- * The packages that every command or every node loads, and @peculiar/x509, whose chain of peers Yarn cannot install.
- * The others stay in node_modules.
+ * The packages that every command or every node loads, @peculiar/x509, whose chain of peers Yarn cannot install, and
+ * temporal-polyfill, of which we need a small part. The others stay in node_modules.
  */
 const bundledPackage =
-  /^(?:classic-level|commander|croner|jsonc-parser|pino|@peculiar\/x509|reflect-metadata)(?:\/|$)/;
+  /^(?:classic-level|commander|croner|jsonc-parser|pino|@peculiar\/x509|reflect-metadata|temporal-polyfill)(?:\/|$)/;
 
 const isOurs = (path) => path.startsWith(tree + sep);
 

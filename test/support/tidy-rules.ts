@@ -203,7 +203,13 @@ const packages: Readonly<Record<string, Allowed>> = {
   rpc: ['@grpc/grpc-js'],
   'node/metrics': ['prom-client'],
   'api/tagged-json': ['jsonc-parser'],
-  'tools/transfer': ['@exodus/bytes', '@streamparser/json', 'csv-parse', 'csv-stringify'],
+  'tools/transfer': [
+    '@exodus/bytes',
+    '@streamparser/json',
+    'csv-parse',
+    'csv-stringify',
+    'temporal-polyfill',
+  ],
   'tools/console/server': ['@hono/node-server', 'hono', 'valibot'],
   'tools/console/ui': [
     '@tanstack/react-query',

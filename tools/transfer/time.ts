@@ -1,4 +1,6 @@
 /** Reads the times of every file format. */
+// The runtime's own, unless Node.js was built without it, as conda-forge's is.
+import { Temporal } from 'temporal-polyfill';
 import { invalidSource } from './errors.ts';
 import { shorten } from './item.ts';
 
@@ -15,7 +17,6 @@ export type TimeOptions = {
 };
 
 const dateMsMax = 8.64e15;
-const noTemporal = 'this build of Node.js lacks Temporal; use the build from nodejs.org';
 
 /**
  * Returns Unix time in whole milliseconds. `time` is a Date, a date or time of ISO 8601 as databases write it too, or
@@ -38,9 +39,8 @@ export function parseTime(time: unknown, { timeZone, unitMs }: TimeOptions = {})
     if (Math.abs(ms) <= dateMsMax) return ms + 0;
     throw new RangeError('is too large for Unix time');
   }
-  // An export has this form, and must open on every build of Node.js.
+  // An export has this form, which `Date` reads faster.
   if (new Date(text).toJSON() === text) return Date.parse(text);
-  if (typeof Temporal === 'undefined') throw new RangeError(`cannot be read: ${noTemporal}`);
   const iso = text.replace(/ ?(?:UTC|GMT)$/i, 'Z').replace(/ (?=[+-][\d:]+$)/, '');
   const hasClock = /\d[T ]\d/i.test(iso);
   let local: Temporal.PlainDateTime;
@@ -69,7 +69,6 @@ export function parseTime(time: unknown, { timeZone, unitMs }: TimeOptions = {})
 /** Parses `Europe/Berlin`, `+01:00` or `Europe/Berlin,earlier`. Throws `TransferError`. */
 export function parseTimeZone(text: string | undefined): TimeZone | undefined {
   if (text === undefined) return undefined;
-  if (typeof Temporal === 'undefined') throw invalidSource(`--time-zone fails: ${noTemporal}`);
   const [, name = '', choice] = /^(.*?)(?:,\s*(earlier|later))?$/s.exec(text.trim()) ?? [];
   try {
     const id = new Temporal.ZonedDateTime(0n, name).timeZoneId;
