@@ -6,10 +6,11 @@ import { join, sep } from 'node:path';
 import { build } from 'esbuild';
 import { commonJs, entryPoints, mainCommonJs } from './lib/entry-points.mjs';
 import { dist } from './lib/imports.mjs';
-import { keepClassNames } from './lib/class-names.mjs';
+import { keepNames } from './lib/keep-names.mjs';
 import { writeLicenses } from './lib/licenses.mjs';
 
 const folder = join(dist, 'client');
+const nodeExports = ['isDataDirectory', 'openEmbeddedNode', 'openMemoryNode'];
 const isOurs = (path) => path.startsWith(dist + sep);
 
 const common = {
@@ -41,7 +42,7 @@ const ourModules = {
     bundler.onLoad({ filter: /\.js$/ }, ({ path }) => {
       if (!isOurs(path)) return undefined;
       const seen = path.startsWith(folder + sep) ? /./ : /Error$/;
-      return { contents: keepClassNames(readFileSync(path, 'utf8'), seen) };
+      return { contents: keepNames(readFileSync(path, 'utf8'), seen) };
     });
   },
 };
@@ -115,10 +116,10 @@ const results = await Promise.all([
     ...common,
     ...commonJs,
     stdin: {
-      contents: `export { isDataDirectory, openEmbeddedNode, openMemoryNode } from './node/index.js';`,
+      contents: `export { ${nodeExports.join(', ')} } from './node/index.js';`,
       resolveDir: dist,
     },
-    outfile: join(folder, 'embedded.cjs'),
+    outfile: join(folder, 'embedded-node.cjs'),
     plugins: [withoutServer, bundlerSafe, ourModules],
   }),
 ]);
@@ -127,5 +128,11 @@ const results = await Promise.all([
 for (const name of readdirSync(folder)) if (name.startsWith('chunk-')) rmSync(join(folder, name));
 for (const { path, contents } of results.flatMap(({ outputFiles }) => outputFiles))
   writeFileSync(path, contents);
+// To import a CommonJS file, Node.js searches all of its text for the exports.
+const lines = nodeExports.map((name) => `exports.${name} = node.${name};\n`);
+writeFileSync(
+  join(folder, 'embedded.cjs'),
+  `const node = require('./embedded-node.cjs');\n${lines.join('')}`,
+);
 const outputs = Object.assign({}, ...results.map(({ metafile }) => metafile.outputs));
 writeLicenses({ outputs }, { workingDirectory: dist, outdir: folder });

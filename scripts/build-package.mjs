@@ -1,8 +1,8 @@
 // Completes dist/, and lists in .npmignore files what the package ships: the paths below, and what they import.
 // The other modules and declarations serve only a checkout.
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
-import { dirname, join, posix } from 'node:path';
+import { dirname, join, posix, sep } from 'node:path';
 import { buildClientPackage } from './lib/client-package.mjs';
 import {
   besideModules,
@@ -91,7 +91,8 @@ write('web/package.json', webText.replaceAll('dist/web/', '').replaceAll('dist/'
 
 await buildClientPackage();
 
-const shipped = withImports(entries).add('web/index.js.map');
+const codecs = globSync('protos/**/*.js', { cwd: dist }).map((path) => path.replaceAll(sep, '/'));
+const shipped = withImports([...entries, ...codecs]).add('web/index.js.map');
 for (const path of besideModules) shipped.add(path);
 for (const { cjs, cjsTypes } of entryPoints) shipped.add(cjs).add(cjsTypes);
 

@@ -5,7 +5,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { build } from 'esbuild';
-import { keepClassNames } from './lib/class-names.mjs';
+import { keepNames } from './lib/keep-names.mjs';
 import { writeLicenses } from './lib/licenses.mjs';
 
 const tree = resolve(process.argv[2] ?? join(import.meta.dirname, '..', 'dist'));
@@ -38,7 +38,7 @@ function setup(bundler) {
   bundler.onLoad({ filter: /\.js$/ }, ({ path }) => {
     // The entry point spawns nodes from its own location, which must be the bundle.
     if (!isOurs(path) || path === entry) return undefined;
-    return { contents: keepClassNames(keepLocation(readFileSync(path, 'utf8'), path), /Error$/) };
+    return { contents: keepNames(keepLocation(readFileSync(path, 'utf8'), path), /Error$/) };
   });
 }
 

@@ -37,7 +37,7 @@ export async function buildClientPackage() {
     copied.add(path);
   for (const path of copied) await cp(join(dist, path), join(folder, 'dist', path));
   // These two are most of the package. The classes that programs see keep their names.
-  for (const path of ['client/embedded.cjs', 'client/index.cjs']) {
+  for (const path of ['client/embedded-node.cjs', 'client/index.cjs']) {
     const options = { format: 'cjs', minify: true, lineLimit: 500, target: 'node26' };
     const { code } = await transform(readFileSync(join(dist, path), 'utf8'), options);
     writeFileSync(join(folder, 'dist', path), code);

@@ -43,7 +43,12 @@ export const sharedCommonJs = {
 export const webEntryPoints = entryPoints.filter(({ esm }) => esm.startsWith('web/'));
 
 /** What the entry points need beside the ES modules that they import. */
-export const besideModules = ['client/embedded.cjs', 'client/licenses.txt', 'web/licenses.txt'];
+export const besideModules = [
+  'client/embedded.cjs',
+  'client/embedded-node.cjs',
+  'client/licenses.txt',
+  'web/licenses.txt',
+];
 
 /** esbuild's options for a CommonJS file. */
 export const commonJs = {
