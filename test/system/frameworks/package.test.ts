@@ -217,6 +217,17 @@ describe("a browser's build", () => {
   });
 });
 
+test.each(mainClients)('the entry points of %s share their classes', async (name) => {
+  project.write({
+    'shared.mjs': `import * as main from '${name}';
+    import * as strict from '${name}/deno-kv';
+    import { asDenoKv } from '${name}/preload';
+    const kv = asDenoKv(await main.openKv(':memory:'));
+    console.log(main.KvU64 === strict.KvU64, kv instanceof strict.Kv, Deno.openKv === strict.openKv);`,
+  });
+  expect(await project.run('node', ['shared.mjs'])).toBe('true true true\n');
+});
+
 describe('require', () => {
   test.each([
     ['Node.js', 'node', []],
