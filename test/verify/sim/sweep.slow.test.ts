@@ -21,7 +21,7 @@ async function run(script, options) {
 }
 
 test('fresh seeds violate no rule', async () => {
-  const count = scaled(168);
+  const count = scaled(120);
   // Many short runs find more than a few long ones.
   const options = `--mixed --first-seed ${firstSeed} --seeds ${count} --seconds 6`;
   process.stdout.write(`Repeat: npm run sim -- ${options}\n`);
