@@ -5,7 +5,7 @@ import { join, posix } from 'node:path';
 export const dist = join(import.meta.dirname, '../../dist');
 
 /** Returns the modules that a compiled module imports, or the declarations that a declaration imports. */
-export function importsOf(path) {
+function importsOf(path) {
   if (path.startsWith('bundle/')) return [];
   const extension = path.endsWith('.d.ts') ? '.d.ts' : '.js';
   const text = readFileSync(join(dist, path), 'utf8');

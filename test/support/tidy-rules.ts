@@ -269,7 +269,7 @@ const builtins: Readonly<Record<string, Allowed>> = {
   'tools/console/server': anything,
   cmd: anything,
   'client/transport': ['http2', 'net'],
-  client: ['buffer', 'crypto', 'fs', 'tls', 'util/types', 'v8', 'worker_threads'],
+  client: ['buffer', 'crypto', 'fs', 'tls', 'util', 'v8', 'worker_threads'],
   bin: ['fs', 'module', 'path'],
   deploy: ['fs', 'http', 'https'],
   examples: [],

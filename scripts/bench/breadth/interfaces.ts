@@ -10,7 +10,9 @@ export const runtimes = ['node', 'deno', 'bun'] as const;
 export type Runtime = (typeof runtimes)[number];
 
 /** `folder` is for a local database, and `caches` for the command's compile cache. */
-export type Target = Readonly<Record<'folder' | 'caches' | 'url' | 'endpoint' | 'token', string>>;
+export type Target = Readonly<
+  Record<'folder' | 'caches' | 'url' | 'endpoint' | 'token' | 'tokenFile', string>
+>;
 type Api = { readonly open: () => Promise<Kv>; readonly KvU64: typeof KvU64 | undefined };
 
 type Interface = {
@@ -124,9 +126,12 @@ function jsonKv({ url, token }: Target): object {
 }
 
 /** Runs `kvorum kv` as an installed command runs. */
-export function runKv({ caches, endpoint, token }: Target, ...args: string[]): Promise<unknown> {
+export function runKv(
+  { caches, endpoint, tokenFile }: Target,
+  ...args: string[]
+): Promise<unknown> {
   const program = join(import.meta.dirname, '../../../../bin/kvorum.js');
-  const env = { KVORUM_ENDPOINT: endpoint, KVORUM_TOKEN: token, XDG_CACHE_HOME: caches };
+  const env = { KVORUM_ENDPOINT: endpoint, KVORUM_TOKEN_FILE: tokenFile, XDG_CACHE_HOME: caches };
   return promisify(execFile)(process.execPath, [program, 'kv', ...args], { env });
 }
 

@@ -108,8 +108,9 @@ function format(rows: readonly Row[]): string {
 
 async function main(options: Options): Promise<void> {
   await using processes = new Processes();
-  writeFileSync(processes.folder('token'), token, { mode: 0o600 });
-  const flags = ['--log-level=error', `--token-file=${processes.folder('token')}`];
+  const tokenFile = processes.folder('token');
+  writeFileSync(tokenFile, token, { mode: 0o600 });
+  const flags = ['--log-level=error', `--token-file=${tokenFile}`];
   const [node] = planNodes({ ...options, nodes: 1 }, processes.folder('cluster'), flags);
   if (node === undefined) throw new Error('no node is planned');
   processes.start(nodeCommand(node.args));
@@ -119,7 +120,14 @@ async function main(options: Options): Promise<void> {
   const bare = processes.own(createServer((_, response) => response.end()));
   await once(bare.listen(barePort, '127.0.0.1'), 'listening');
 
-  const target: Target = { folder: '', caches: processes.folder(''), url, endpoint, token };
+  const target: Target = {
+    folder: '',
+    caches: processes.folder(''),
+    url,
+    endpoint,
+    token,
+    tokenFile,
+  };
   const startUpBars = options.bars ? await measureStartUp(target) : [];
   const rows: Row[] = [];
   for (const keys of options.bars ? options.keys.slice(0, 1) : options.keys) {

@@ -27,7 +27,9 @@ export async function runCounting<T>(main: string): Promise<T> {
       // So the main client gets its embedded node from the count.
       ['../node/index.ts'],
     ),
-    bundle("export * from './test/support/costs/counted-node.ts'"),
+    bundle(
+      "export * from './test/support/costs/counted-node.ts'; export * from './node/embedded/memory.ts'",
+    ),
   ]);
   const bundles: Bundles = { root, clients, node };
   const options = { env: {}, maxBuffer: Infinity };

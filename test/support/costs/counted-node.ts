@@ -1,4 +1,4 @@
-/** The nodes of the counts. A member of a cluster has its log and state in memory, and no sockets. */
+/** A member of the counted cluster. It has its log and state in memory, and no sockets. */
 import { kvMethods } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/logger.ts';
@@ -11,8 +11,6 @@ import { embeddedGuard } from '../../../service/index.ts';
 import { MemoryDisk, MemoryEngine } from '../../../storage/index.ts';
 import { acceptCall, acceptStream, simulatedCall } from '../../../verify/sim/node/streams.ts';
 import type { StreamHandlers } from '../../../verify/sim/node/streams.ts';
-
-export { openMemoryNode } from '../../../node/embedded/memory.ts';
 
 export type Accept = (method: string, sink: StreamSink) => StreamHandlers | undefined;
 export type Member = { readonly isLeader: () => boolean; readonly connect: () => ClientConnection };
