@@ -19,6 +19,8 @@ import { respondsOk } from './responds-ok.ts';
 const statusMs = 1000;
 const pollMs = 100;
 const changeMsMax = 60_000;
+/** A node has caught up if it applies a commit within this time. */
+const lagMsMax = 2000;
 
 type ChaosClusterOptions = ClusterShape & {
   readonly name: string;
@@ -150,16 +152,22 @@ export class ChaosCluster {
     });
   }
 
-  /** Waits until every node runs, knows a leader, and has applied what is committed now. */
+  /** Waits until every node runs, knows a leader, and keeps up with the leader. */
   async recovered(timeoutMs: number): Promise<void> {
-    const { status: leading } = await this.leader(timeoutMs);
+    let { commitIndex } = (await this.leader(timeoutMs)).status;
+    let committedAt = this.#clock.monotonic();
     await this.until('all nodes to catch up', timeoutMs, async () => {
       const statuses = await this.statuses();
       const areAll = statuses.length === this.nodes.length;
       const haveCaughtUp = statuses.every(
-        ({ status }) => status.appliedIndex >= leading.commitIndex && status.leaderId !== undefined,
+        ({ status }) => status.appliedIndex >= commitIndex && status.leaderId !== undefined,
       );
-      return (areAll && haveCaughtUp) || undefined;
+      if (!areAll || !haveCaughtUp) return undefined;
+      if (this.#clock.monotonic() - committedAt <= lagMsMax) return true;
+      // After a long wait the node lacks the writes of that wait, and the next fault could leave no quorum that commits.
+      ({ commitIndex } = (await this.leader(timeoutMs)).status);
+      committedAt = this.#clock.monotonic();
+      return undefined;
     });
     for (const node of this.nodes) node.onCaughtUp();
   }
