@@ -1,6 +1,6 @@
 /**
  * Writes the usual value several times faster than V8's serializer can be created: a small tree of objects, arrays and
- * JSON's scalars. It gives up on anything else, so V8 alone decides what is an error.
+ * JSON's scalars. It gives up on anything else, which V8 then writes or refuses.
  */
 import { commonVersion, tags } from './format.ts';
 import { ScalarWriter } from './scalar-writer.ts';
@@ -18,6 +18,11 @@ export function writePlain(
   const isPlain = writer.write(value);
   const bytes = writer.finishPooled();
   return isPlain ? bytes : undefined;
+}
+
+/** Returns undefined for a getter, which would run a second time if the writer gave up later. */
+function fieldOf(object: object, key: string | number): unknown {
+  return Object.getOwnPropertyDescriptor(object, key)?.value;
 }
 
 class PlainWriter extends ScalarWriter {
@@ -51,7 +56,7 @@ class PlainWriter extends ScalarWriter {
     if (names.length === 0 || /^\d/.test(names[0] ?? '')) return false;
     this.writeTag(tags.object);
     for (const name of names)
-      if (!this.write(name) || !this.write(Reflect.get(object, name))) return false;
+      if (!this.write(name) || !this.write(fieldOf(object, name))) return false;
     this.writeTag(tags.objectEnd, names.length);
     return true;
   }
@@ -61,7 +66,7 @@ class PlainWriter extends ScalarWriter {
     // A hole is undefined, which `write` refuses. So any further key is a field.
     if (length > bytesMax || Object.keys(array).length !== length) return false;
     this.writeTag(tags.denseArray, length);
-    for (let at = 0; at < length; at += 1) if (!this.write(array[at])) return false;
+    for (let at = 0; at < length; at += 1) if (!this.write(fieldOf(array, at))) return false;
     this.writeTag(tags.denseArrayEnd, 0, length);
     return true;
   }

@@ -63,12 +63,13 @@ test.each([new Proxy({ a: 1 }, {}), [new Proxy([1], {})], { a: () => 1 }, { a: S
   },
 );
 
-test('a getter may write another value meanwhile', () => {
+test('a getter runs once', () => {
+  let count = 0;
   const value = {
-    first: 'a',
-    get inner() {
-      return write({ other: 'bbbbbbbbbbbbbbbb' }).length;
+    get id() {
+      return (count += 1);
     },
+    at: new Date(0),
   };
-  expect(v8.deserialize(write(value))).toEqual({ first: 'a', inner: 30 });
+  expect(v8.deserialize(serializeV8(value))).toEqual({ id: 1, at: new Date(0) });
 });
