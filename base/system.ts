@@ -93,7 +93,7 @@ export class ClientClock extends SystemClock {
 /** Keeps the process alive while it awaits work whose timers and sockets are all unref'd. */
 export class ProcessHold {
   #awaitedCount = 0;
-  /** Between calls it is only unref'd, because a new timer costs a tenth of an embedded get. */
+  /** Between calls it is only unref'd, because a new timer would slow each embedded get. */
   #timer: ReturnType<typeof setTimeout> | undefined;
   #clearsTimer = false;
   readonly #renew = (): void => {

@@ -39,7 +39,7 @@ export async function openSession(
   trust: TlsTrust | undefined,
   signal: AbortSignal,
 ): Promise<ClientHttp2Session> {
-  // Loading this module takes a third as long as loading the client, and only URLs need it.
+  // Loaded here, because this module is slow to load and only URLs need it.
   const http2 = process.getBuiltinModule('node:http2');
   const { host, port, tls } = endpointOf(url, trust);
   const socket = tls

@@ -19,7 +19,7 @@ export function connectTls(
   }: Pick<TcpNetConnectOpts, 'port' | 'autoSelectFamilyAttemptTimeout'> & { readonly host: string },
   { ca }: TlsTrust,
 ): TLSSocket {
-  // Loaded here, because a client without TLS starts a tenth sooner without this module.
+  // Loaded here, so that a client without TLS starts sooner.
   const socket = process
     .getBuiltinModule('node:tls')
     .connect({
