@@ -127,7 +127,7 @@ export function cancelledError(endpoint: string, wasSent: boolean): KvorumCallEr
   });
 }
 
-/** The calls of a refused batch may each be small enough. */
-export function isTooLargeForProxy(error: unknown): error is KvorumCallError {
-  return error instanceof KvorumCallError && error.httpStatus === 413;
+/** A proxy or a web firewall may refuse a batch for its size or for one call's contents, and admit the other calls. */
+export function isRefusedForBody(error: unknown): error is KvorumCallError {
+  return error instanceof KvorumCallError && [400, 403, 413].includes(error.httpStatus ?? 0);
 }

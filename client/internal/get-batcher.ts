@@ -2,7 +2,7 @@
  * Batches the single-key gets of one event-loop tick into multi-key reads, because most of a get's cost is per request.
  * Each stays linearizable: the read starts after all were called and ends before any returns.
  */
-import { isTooLargeForProxy } from '../core/call-failures.ts';
+import { isRefusedForBody } from '../core/call-failures.ts';
 import type { ClientEntry } from '../core/codec/kv-codec.ts';
 import { KvorumCallError } from '../core/errors.ts';
 
@@ -11,7 +11,7 @@ const keysMax = 64;
 const keyRefusals = ['INDEX_NOT_READY', 'PERMISSION_DENIED'];
 
 type BatchedGet = {
-  /** Undefined if the node has refused one of the keys, or a proxy their size: each get must then be made alone. */
+  /** Undefined if the node has refused one of the keys, or a proxy the request: each get must then be made alone. */
   readonly entries: Promise<readonly ClientEntry[] | undefined>;
   readonly position: number;
 };
@@ -39,7 +39,7 @@ export class GetBatcher {
           return await this.#read(keys);
         } catch (error) {
           const isOfOneKey = error instanceof KvorumCallError && keyRefusals.includes(error.code);
-          if (keys.length > 1 && (isOfOneKey || isTooLargeForProxy(error))) return undefined;
+          if (keys.length > 1 && (isOfOneKey || isRefusedForBody(error))) return undefined;
           throw error;
         }
       });

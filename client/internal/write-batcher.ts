@@ -7,7 +7,7 @@ import { grpcCodes } from '../../base/error-codes.ts';
 import { isError } from '../../base/realms.ts';
 import { formatVersionstamp, mutationTraits, versionstampsUpTo } from '../../api/model/index.ts';
 import type { Mutation, Refusal } from '../../api/model/index.ts';
-import { isTooLargeForProxy } from '../core/call-failures.ts';
+import { isRefusedForBody } from '../core/call-failures.ts';
 import type { AtomicOutcome } from '../core/codec/kv-codec.ts';
 import { isUnavailable, KvorumCallError, notApplied } from '../core/errors.ts';
 import { Commit, type CommitCalls } from '../order/commit.ts';
@@ -178,8 +178,8 @@ export class WriteBatcher {
       } catch (error) {
         const failure = isError(error) ? error : new Error(String(error));
         const code = error instanceof KvorumCallError ? error.code : '';
-        const isTooLarge = isTooLargeForProxy(error) && error.outcome === 'not-applied';
-        if (part.length > 1 && (isTooLarge || mutationRefusals.includes(code)))
+        const isRefused = isRefusedForBody(error) && error.outcome === 'not-applied';
+        if (part.length > 1 && (isRefused || mutationRefusals.includes(code)))
           results = results.concat(await this.#sendApart(commit, part, code, failure));
         else results = results.concat((isUnavailable(error) ? rest : part).map(() => failure));
       }

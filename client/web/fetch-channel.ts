@@ -28,7 +28,10 @@ import type { Messages, StreamCall } from '../core/multiplex/shared-stream.ts';
 
 /** How the web client sends its requests. */
 export type FetchOptions = {
-  /** Sends each request, once. It must pass on all of `init`. Default: the global `fetch` at the time of the request. */
+  /**
+   * Sends each request, once. It must pass on all of `init`. A request can carry several callers' calls, so a `fetch` that adds a
+   * user's credentials needs a client for each user. Default: the global `fetch` at the time of the request.
+   */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
   /**
    * Passed to `fetch`. In Next.js, `no-store` makes a page dynamic, and `force-cache` caches gets, even strong ones.

@@ -66,14 +66,15 @@ function openNow(...args: readonly unknown[]): Kv {
     fetchChannel(url, fields, endpoints.length > 1, clock, fetching);
   const openClient = (parts: ClientParts): CoreClient =>
     new CoreClient({ endpoints, timeoutMs: parts.timeoutMs }, { ...parts, openChannel });
+  // A framework's cache, or a `fetch` that adds its caller's cookie, must see each read in the context that made the read.
+  const batches = isAbsent(fetching.cache) && isAbsent(fetching.fetch);
   const runtime = {
     clock,
     codec,
     random,
     callerContext,
     isolatesRequests,
-    // With a cache mode, a framework must see each `fetch` in the render that has made the call.
-    sender: (calls: Calls) => keyedSender(calls, { batches: isAbsent(fetching.cache) }),
+    sender: (calls: Calls) => keyedSender(calls, { batches }),
     isPage: isBrowser(),
   };
   const assembly = new Assembly({ endpoints, token, timeoutMs, monotonic }, runtime);

@@ -44,8 +44,8 @@ export class FollowingCommits {
   readonly #link: Link;
   /** In the order of the calls. Each is the attempt of a call that the program has made. */
   readonly #held = new Set<Commit>();
-  /** The held commits of this tick that name no predecessor. */
-  readonly #leading: Commit[] = [];
+  /** Counts the held commits of this tick that name no predecessor. */
+  #leadingCount = 0;
   #isTickEnding = false;
   #aloneCount = 0;
   /** A shared request has no result yet. */
@@ -77,7 +77,15 @@ export class FollowingCommits {
       };
       this.#held.add(commit);
       if (timing.hasPredecessors === true) this.#limit(commit);
-      else this.#leading.push(commit);
+      else this.#lead(commit);
+    });
+  }
+
+  /** The commit has its own microtask, or `fetch` would run in the async context of the tick's first caller. */
+  #lead(commit: Commit): void {
+    this.#leadingCount += 1;
+    microtask(() => {
+      if (this.#held.delete(commit)) this.#sendAlone(commit);
     });
   }
 
@@ -90,11 +98,11 @@ export class FollowingCommits {
   }
 
   #endTick(): void {
-    const leading = this.#leading.splice(0);
+    const leadingCount = this.#leadingCount;
+    this.#leadingCount = 0;
     this.#isTickEnding = false;
-    if (this.#held.size > leading.length && (leading.length > 0 || this.#aloneCount === 0))
+    if (this.#held.size > leadingCount && (leadingCount > 0 || this.#aloneCount === 0))
       this.#flush();
-    for (const commit of leading) if (this.#held.delete(commit)) this.#sendAlone(commit);
   }
 
   #sendAlone({ request, timing, resolve, reject }: Commit): void {

@@ -32,7 +32,7 @@ test.each([undefined, ...cacheModes])(
     for (const [name, call] of calls) {
       const fetch = throwing(dynamicUsage);
       const kv = await open({ fetch, cache });
-      for (let times = 0; times < 2; times += 1) await call(kv).catch(() => undefined);
+      await Promise.allSettled([call(kv), call(kv)]);
       expect(Reflect.get(fetch.mock.lastCall?.[1] ?? {}, 'cache')).toBe(cache);
       if (new Set(idsOf(fetch)).size < 2) repeated.push(name);
     }

@@ -52,10 +52,11 @@ async function main(): Promise<void> {
     const node: EmbeddedNode = await link.finish(openMemoryNode({ clock, random }));
     const connect = () => link.hold(node.connect());
     sandbox.embedded = { connect, close: () => Promise.resolve() };
+    if (client === 'web') globalThis.fetch = fetchThrough(connect());
     const kv: Kv = await link.finish(
       client === 'main'
         ? clients.main.openKv(':memory:')
-        : clients.web.openKv('http://127.0.0.1', { token: 'any', fetch: fetchThrough(connect()) }),
+        : clients.web.openKv('http://127.0.0.1', { token: 'any' }),
     );
     if (idiom.prepare) await link.finish(idiom.prepare(kv, size));
     const firstEntry = await link.finish(appendEntry(kv));
