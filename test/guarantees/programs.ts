@@ -69,7 +69,7 @@ export class Programs implements AsyncDisposable {
     const runtime = plan.client === 'Deno' ? 'deno' : 'kvorum';
     const child = startClient(
       runtime,
-      '../guarantees/program',
+      '../../guarantees/program',
       target,
     ) as ChildProcessWithoutNullStreams;
     let errors = '';
