@@ -41,7 +41,12 @@ export class LinkPace {
   /** When a transfer last advanced, on the monotonic clock. */
   get movedAt(): number {
     const assumedAt = Math.min(this.#hiddenUntil, this.#clock.monotonic());
-    return Math.max(this.#slowAt, this.#partial?.at ?? -Infinity, assumedAt);
+    return Math.max(this.#seenAt, assumedAt);
+  }
+
+  /** The same, without uploads that are only assumed to move. */
+  get #seenAt(): number {
+    return Math.max(this.#slowAt, this.#partial?.at ?? -Infinity);
   }
 
   get isUploading(): boolean {
@@ -85,16 +90,24 @@ export class LinkPace {
   }
 
   /** Returns how much longer to wait before asking again, or 0 if a timeout that was due at `dueAt` has expired. */
-  graceMs(dueAt: number, timeoutMs: number, graceMsMax: number): number {
-    const silentAt = Math.max(dueAt, this.movedAt + timeoutMs) + this.#delayMs;
+  graceMs(dueAt: number, timeoutMs: number, graceMsMax: number, assumedMsMax = Infinity): number {
+    const excusedAt = Math.min(this.movedAt + timeoutMs, dueAt + assumedMsMax);
+    const silentAt = Math.max(dueAt, this.#seenAt + timeoutMs, excusedAt) + this.#delayMs;
     const leftMs = Math.min(silentAt, dueAt + graceMsMax) - this.#clock.monotonic();
     return leftMs < 1 ? 0 : Math.min(leftMs, recheckMs);
   }
 }
 
+type Link = {
+  readonly clock: Clock;
+  readonly pace: LinkPace | undefined;
+  /** See `ClientChannel`. */
+  readonly assumedMsMax?: number | undefined;
+};
+
 /** Calls `onSilent` once no transfer has advanced for `timeoutMs`, and at most `graceMsMax` later than a plain timer. */
 export function afterSilence(
-  { clock, pace }: { readonly clock: Clock; readonly pace: LinkPace | undefined },
+  { clock, pace, assumedMsMax }: Link,
   timeoutMs: number,
   onSilent: () => void,
   graceMsMax: () => number = () => transferMsMax,
@@ -102,7 +115,7 @@ export function afterSilence(
   if (pace === undefined) return clock.after(timeoutMs, onSilent);
   const dueAt = clock.monotonic() + timeoutMs;
   const check = (): void => {
-    const graceMs = pace.graceMs(dueAt, timeoutMs, graceMsMax());
+    const graceMs = pace.graceMs(dueAt, timeoutMs, graceMsMax(), assumedMsMax);
     if (graceMs === 0) onSilent();
     else timer = clock.after(graceMs, check);
   };

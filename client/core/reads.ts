@@ -222,7 +222,7 @@ async function* listOn(
   const abortAfter = (ms: number): Timer | undefined =>
     ms === Infinity
       ? undefined
-      : afterSilence({ clock, pace: channel.pace }, ms, () => {
+      : afterSilence({ clock, pace: channel.pace, assumedMsMax: channel.assumedMsMax }, ms, () => {
           end.abort(failureAt(channel, `sent no entries for ${Math.round(ms)} ms`));
         });
   const isWhole = pageMs === Infinity;

@@ -22,6 +22,8 @@ export interface ClientChannel {
   /** The node's last report of its state. A new object on every change. */
   readonly nodeState?: NodeState | undefined;
   readonly pace?: LinkPace;
+  /** How long an upload that is only assumed to move excuses a stream's silence. The node may be frozen. */
+  readonly assumedMsMax?: number | undefined;
   /** A likely cause of silence, to append to the message of an error. */
   readonly silenceHint?: string;
   /** If true, the caller can skip `connect`. */

@@ -115,7 +115,7 @@ export function fetchChannel(
     let timer, status;
     let hasResponse = false;
     const sentAt = clock.monotonic();
-    const isSmall = request.length <= smallRequestBytesMax && !heldPaths.includes(path);
+    const isSmall = request.length <= smallRequestBytesMax;
     const excusedMs = (): number =>
       isSmall && hasOthers && pace.isUploading ? assumedMsMax : queuedMsMax;
     const endUpload = mayBeSlow ? pace.assumeUpload(request.length) : undefined;
@@ -149,7 +149,7 @@ export function fetchChannel(
         throw httpStatus === 431 && !hasBeenServed ? error.withOutcome('not-applied') : error;
       }
       hasBeenServed = true;
-      if (isSmall) onRoundTrip(clock.monotonic() - sentAt);
+      if (isSmall && !heldPaths.includes(path)) onRoundTrip(clock.monotonic() - sentAt);
       status = yield* readFrames(body, pace.track());
     } catch (error) {
       if (error instanceof KvorumCallError || isControlFlow(error)) throw error;
@@ -208,6 +208,7 @@ export function fetchChannel(
   return {
     endpoint,
     pace,
+    assumedMsMax: hasOthers ? assumedMsMax : undefined,
     get silenceHint() {
       return silenceHint();
     },

@@ -197,8 +197,10 @@ export function withIdleTimeout<T>(
   { channel, clock }: Source,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = afterSilence({ clock, pace: channel.pace }, timeoutMs, () =>
-      reject(failureAt(channel, `was silent for ${Math.round(timeoutMs)} ms`)),
+    const timer = afterSilence(
+      { clock, pace: channel.pace, assumedMsMax: channel.assumedMsMax },
+      timeoutMs,
+      () => reject(failureAt(channel, `was silent for ${Math.round(timeoutMs)} ms`)),
     );
     next.finally(() => timer.cancel()).then(resolve, reject);
   });

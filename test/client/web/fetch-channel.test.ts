@@ -53,7 +53,7 @@ function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity, hasOther
       { path: '/p', request: () => ok, read: () => 1, timeoutMs: 10_000 },
       { clock, endpoints: { count: 1, current: () => channel, moveOn: () => undefined } },
     ).next();
-  return { channel, client, sentAt, outcomeOf, stream };
+  return { channel, client, clock, sentAt, outcomeOf, stream };
 }
 
 test('a response that takes longer than the default timeout is fetched once', async () => {
@@ -163,3 +163,21 @@ test.each([
     expect(sentAt[1]).toBe(seconds);
   },
 );
+
+test.each([
+  ['a list', ({ client }) => client.list({ start: ok, end: ok }, byDefault).next(), 10],
+  ['a stream', ({ stream }) => stream(), 10],
+])('beside an upload, %s leaves a frozen node too', async (_, start, seconds) => {
+  const setup = setUp(large, { delayMs: Infinity, hasOthers: true });
+  setup.channel.pace?.assumeUpload(700_000);
+  await setup.outcomeOf(start(setup), 60_000);
+  expect(setup.sentAt[1]).toBe(seconds);
+});
+
+test("beside an upload, a consumer's poll leaves a frozen node before its leases end", async () => {
+  const { channel, clock, outcomeOf } = setUp(large, { delayMs: Infinity, hasOthers: true });
+  channel.pace?.assumeUpload(700_000);
+  const timing = { deadline: clock.wall() + 5000, graceMsMax: 60_000 };
+  const poll = channel.unary('/kvorum.queue.v1.Queue/Poll', ok, timing);
+  expect(await outcomeOf(poll, 14_000)).toMatch(/KvorumCallError/);
+});
