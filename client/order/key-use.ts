@@ -121,9 +121,12 @@ function expiryOf(mutation: Mutation): unknown {
 function isEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return a === b;
   if (isBytes(a)) return isBytes(b) && compareBytes(a, b) === 0;
-  const fields = Object.entries(a);
+  // The names of an array's items are slow to make, and a load compares hundreds of keys in each commit.
+  if (Array.isArray(a))
+    return Array.isArray(b) && a.length === b.length && a.every((item, at) => isEqual(item, b[at]));
+  const names = Object.keys(a);
   return (
-    fields.length === Object.keys(b).length &&
-    fields.every(([name, value]) => isEqual(value, Reflect.get(b, name)))
+    names.every((name) => isEqual(Reflect.get(a, name), Reflect.get(b, name))) &&
+    names.length === Object.keys(b).length
   );
 }

@@ -22,7 +22,8 @@ export function parseHost(
   defaultHost?: string,
 ): Parsed<{ readonly host: string; readonly port?: number }> {
   const bare = text.trim().replace(/^http:\/\/(.*?)\/?$/i, '$1');
-  if (isIPv6(bare) && !bare.includes('%')) return { value: { host: bare } };
+  // The first call of `isIPv6` compiles a large expression, which would slow down every command.
+  if (/:.*:/.test(bare) && isIPv6(bare) && !bare.includes('%')) return { value: { host: bare } };
   if (/^\d+$/.test(bare)) return { problem: `"${text}" has no host; write 127.0.0.1:${bare}` };
   const match = /^(?:\[([\da-f:.]+)\]|([\w.-]+))?(?::(\d+))?$/i.exec(bare);
   const [, v6, name = defaultHost, digits] = match ?? [];
