@@ -26,13 +26,61 @@ exec "$root/runtime/bin/node" "$root/bin/kvorum.js" "$@"
 /** Windows stores no modes, so they are not taken from the files. */
 const programs = /^[^/]+\/(?:(?:runtime\/)?bin\/[^/]+|dist\/(?:cmd|bundle)\/kvorum\.js)$/;
 
-/** Throws if the Node.js at `path` cannot be shipped. */
-export function readRuntime(path, staging) {
-  const runtime = inspectRuntime(path, staging);
+const architectures = ['x64', 'arm64'];
+/** Node.js's own builds need it, so the manual requires it of every host. */
+const requiredLibrary = 'libatomic.so.1';
+const oldestVersion = manifest.engines.node.replace('>=', '');
+
+/** Without `path`, takes the running Node.js, or throws an error that names the download to use in its place. */
+export function chooseRuntime({ path, arch }, staging, running = process) {
+  if (arch !== undefined && !architectures.includes(arch))
+    throw new Error(`--arch is ${architectures.join(' or ')}, not ${JSON.stringify(arch)}`);
+  if (path !== undefined) return readRuntime(path, staging, { arch });
+  try {
+    if (running.platform !== 'linux') throw new Error('it is not for Linux');
+    return readRuntime(running.execPath, staging, { arch, isStrict: true });
+  } catch (cause) {
+    // The rest of the message is advice for --node.
+    const [reason] = cause.message.split('; ');
+    const advice = adviseDownload(arch, running);
+    throw new Error(`the running Node.js cannot go into the archive: ${reason}.\n${advice}`, {
+      cause,
+    });
+  }
+}
+
+function adviseDownload(wanted, running) {
+  // A Mac's CPU says nothing about the server's.
+  const isLikeServer = running.platform === 'linux' && architectures.includes(running.arch);
+  const arch = wanted ?? (isLikeServer ? running.arch : 'x64');
+  const own = running.versions.node;
+  const version = /^[\d.]+$/.test(own) && !isTooOld(own) ? own : readShippedVersion();
+  const file = `node-v${version}-linux-${arch}.tar.gz`;
+  const other = architectures.find((each) => each !== arch);
+  return [
+    "Download Node.js's own build, and give that:\n",
+    `  curl -fLO https://nodejs.org/dist/v${version}/${file}`,
+    `  npm run archive -- --node ${file}`,
+    ...(wanted ? [] : [`\nFor a server with an ${other} CPU, write ${other} in place of ${arch}.`]),
+  ].join('\n');
+}
+
+function readShippedVersion() {
+  return /^shipped_node=([\d.]+)$/m.exec(readFileSync(join(root, '.ci/run'), 'utf8'))[1];
+}
+
+function isTooOld(version) {
+  return version.localeCompare(oldestVersion, 'en', { numeric: true }) < 0;
+}
+
+/** Throws if the Node.js at `path` cannot be shipped. `isStrict` refuses one that needs unusual libraries of a host. */
+export function readRuntime(path, staging, { arch: wanted, isStrict = false } = {}) {
+  const runtime = inspectRuntime(path, staging, isStrict ? [requiredLibrary] : undefined);
   const { version, arch, hostLibraries } = runtime;
-  const oldest = manifest.engines.node.replace('>=', '');
-  if (version.localeCompare(oldest, 'en', { numeric: true }) < 0)
-    throw new Error(`Node.js ${version} is too old; give ${oldest} or later`);
+  if (isTooOld(version))
+    throw new Error(`Node.js ${version} is too old; give ${oldestVersion} or later`);
+  if (wanted !== undefined && arch !== wanted)
+    throw new Error(`${path} is for ${arch}, not for ${wanted}`);
   if (hostLibraries.length > 0)
     console.error(
       `warning: with this Node.js, each ${arch} host must install ${hostLibraries.join(', ')}`,

@@ -10,8 +10,14 @@ const systemLibrary = /^(?:ld-linux.*|lib(?:c|dl|m|pthread|rt|stdc\+\+|gcc_s))\.
 const versionHeader = 'include/node/node_version.h';
 const accepted = "give a conda prefix, or Node.js's own build for Linux as a .tar.gz or unpacked";
 
-/** `path` is the folder, its bin/node, or a .tar.gz, which is unpacked below `staging`. Nothing of the runtime is run. */
-export function inspectRuntime(path, staging) {
+/** NodeSource's packages have the second place. */
+const licenseFiles = ['LICENSE', 'share/doc/nodejs/LICENSE'];
+
+/**
+ * `path` is the folder, its bin/node, or a .tar.gz, which is unpacked below `staging`. Nothing of the runtime is run.
+ * With `allowed`, it may need only those libraries of a host, beside the system's.
+ */
+export function inspectRuntime(path, staging, allowed) {
   const folder = /\.(?:tar\.gz|tgz)$/.test(path) ? unpack(path, staging) : path;
   const given = basename(dirname(folder)) === 'bin' ? folder : join(folder, 'bin', 'node');
   if (!existsSync(given))
@@ -21,18 +27,24 @@ export function inspectRuntime(path, staging) {
   const prefix = join(realpathSync(given), '../..');
   const { arch } = inspectElf(given);
   const isConda = existsSync(join(prefix, 'conda-meta'));
-  for (const file of isConda ? [versionHeader] : [versionHeader, 'LICENSE'])
-    if (!existsSync(join(prefix, file))) throw new Error(`${path} has no ${file}; ${accepted}`);
+  const { files, hostLibraries } = findLibraries(prefix, isConda);
+  if (hostLibraries.some((name) => name.includes('musl')))
+    throw new Error(`${path} is for musl, but the archive's native modules need glibc`);
+  const unusual = hostLibraries.filter((name) => allowed?.includes(name) === false);
+  if (unusual.length > 0)
+    throw new Error(`${path} needs ${unusual.join(', ')}, which a server may lack`);
+  if (!existsSync(join(prefix, versionHeader)))
+    throw new Error(`${prefix} has no ${versionHeader}; ${accepted}`);
+  const license = licenseFiles.map((file) => join(prefix, file)).find((file) => existsSync(file));
+  if (!isConda && license === undefined)
+    throw new Error(`${prefix} has no LICENSE, which must go with each copy; ${accepted}`);
   const header = readFileSync(join(prefix, versionHeader), 'utf8');
   const version = ['MAJOR', 'MINOR', 'PATCH']
     .map((part) => new RegExp(`#define NODE_${part}_VERSION (\\d+)`).exec(header)?.[1])
     .join('.');
-  const { files, hostLibraries } = findLibraries(prefix);
-  if (hostLibraries.some((name) => name.includes('musl')))
-    throw new Error(`${path} is for musl, but the archive's native modules need glibc`);
   const packages = isConda
     ? condaPackages(prefix, files)
-    : [{ name: 'nodejs', version, license: 'MIT', texts: [join(prefix, 'LICENSE')] }];
+    : [{ name: 'nodejs', version, license: 'MIT', texts: [license] }];
   return { prefix, version, arch, files, packages, hostLibraries };
 }
 
@@ -65,13 +77,14 @@ function unpack(file, staging) {
   return cwd;
 }
 
-function findLibraries(prefix) {
+/** Only conda's libraries come with their licenses. In a prefix such as /usr, lib/ holds those of the whole system. */
+function findLibraries(prefix, isConda) {
   const files = new Set(['bin/node']);
   const hostLibraries = new Set();
   // The iteration includes the files that are added during it.
   for (const file of files) {
     for (const name of inspectElf(join(prefix, file)).libraries) {
-      if (existsSync(join(prefix, 'lib', name))) files.add(`lib/${name}`);
+      if (isConda && existsSync(join(prefix, 'lib', name))) files.add(`lib/${name}`);
       else if (!systemLibrary.test(name)) hostLibraries.add(name);
     }
   }

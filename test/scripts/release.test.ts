@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
 import { createSync } from 'tar';
 import { afterAll, expect, test } from 'vitest';
+import { chooseRuntime } from '../../scripts/lib/archive.mjs';
 import { inspectElf } from '../../scripts/lib/elf.mjs';
 import { inspectRuntime } from '../../scripts/lib/runtime.mjs';
 import { planVersion } from '../../scripts/lib/version.mjs';
@@ -85,6 +86,43 @@ test.each([
 test('a download that is no archive is refused', () => {
   const folder = folderOf({ 'node.tar.gz': '<html>Not found</html>' });
   expect(() => inspectRuntime(join(folder, 'node.tar.gz'), home)).toThrow('cannot unpack');
+});
+
+const { LICENSE, ...unlicensed } = official;
+const runningOf = (files: Parameters<typeof folderOf>[0], more = {}) => ({
+  platform: 'linux',
+  arch: 'arm64',
+  execPath: join(folderOf(files), 'bin/node'),
+  versions: { node: '26.1.0' },
+  ...more,
+});
+
+test.each([
+  ['nodejs.org or nvm', official],
+  ['NodeSource', { ...unlicensed, 'share/doc/nodejs/LICENSE': LICENSE, 'lib/libc.so.6': 'glibc' }],
+])('without --node, the running Node.js from %s is taken', (_, files) => {
+  expect(chooseRuntime({}, home, runningOf(files))).toMatchObject({
+    arch: 'arm64',
+    files: ['bin/node'],
+    packages: [{ texts: [expect.stringMatching(/LICENSE$/)] }],
+  });
+});
+
+const shared = { 'bin/node': elfOf(183, ['libnode.so.147']), 'lib/libnode.so.147': elfOf(183, []) };
+const header = 'include/node/node_version.h';
+const old = { ...official, [header]: official[header].replace('26', '24') };
+
+test.each([
+  ['needs libnode.so.147', runningOf(shared), undefined, '26.1.0-linux-arm64'],
+  ['has no LICENSE', runningOf(unlicensed), undefined, '26.1.0-linux-arm64'],
+  ['is for arm64, not for x64', runningOf(official), 'x64', '26.1.0-linux-x64'],
+  ['is not for Linux', runningOf({}, { platform: 'darwin' }), undefined, '26.1.0-linux-x64'],
+  ['is too old', runningOf(old, { versions: { node: '24.1.0' } }), 'arm64', '26.+-linux-arm64'],
+])('for a running Node.js that %s, the download is named', (reason, running, arch, name) => {
+  const file = `node-v${name}.tar.gz`;
+  expect(() => chooseRuntime({ arch }, home, running)).toThrow(
+    new RegExp(`${reason}.*https://nodejs.org/dist/v26[.\\d]+/${file}\\n.* --node ${file}`, 's'),
+  );
 });
 
 const versioned = ['package.json', 'package-lock.json', 'deploy/helm/kvorum/Chart.yaml'];

@@ -93,7 +93,7 @@ test('a cluster, its console and the packages that load on first use work', asyn
 });
 
 test.each([
-  [[], 'usage: npm run archive'],
+  [['--arch', 'sparc'], '--arch is x64 or arm64'],
   [['--node', 'nowhere'], 'nowhere/bin/node does not exist'],
 ])('the builder refuses %j', (args, message) => {
   const { status, stderr } = spawnSync(process.execPath, [archiveScript, ...args], options);
