@@ -66,6 +66,7 @@ export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
       'zone',
       'holdsReadLease',
       'electionTimeoutMs',
+      'expectsPeers',
       'group',
     ]),
     clusterId: isClusterId(status.clusterId) ? status.clusterId : undefined,

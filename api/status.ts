@@ -95,6 +95,7 @@ export type NodeStatus = With<
     zone?: string;
     holdsReadLease?: boolean;
     electionTimeoutMs?: number;
+    expectsPeers?: boolean;
     details?: NodeDetails;
     group?: string;
     directory?: GroupDirectory;

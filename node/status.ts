@@ -54,10 +54,18 @@ export function statusOf(
     maxClusterVersion: settings.maxClusterVersion,
     electionTimeoutMs: isReplica ? core.leaderTimeoutMs : electionTimeoutMs,
     ...locationOf(settings),
+    ...(expectsPeers(settings) && { expectsPeers: true }),
     ...(core.holdsReadLease && { holdsReadLease: true }),
     ...(backupStatus && { backup: backupStatus }),
     ...describeDirectory(sources.groups),
   };
+}
+
+/** The membership cannot tell, because a recovery starts a new one. The survivor keeps its settings. */
+function expectsPeers({ admission, peerAddress }: NodeSettings): boolean {
+  return admission.kind === 'bootstrap'
+    ? admission.initialCluster.size > 1
+    : admission.members.some((address) => address !== peerAddress);
 }
 
 function describeDirectory({ context }: Groups): Pick<NodeStatus, 'group' | 'directory'> {

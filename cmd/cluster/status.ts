@@ -118,11 +118,12 @@ function summarize(view: ClusterView, terminal: Terminal): string {
   const tolerated = Math.max(0, view.toleratedFailures);
   const uncompared = leader?.divergence.uncomparedCount ?? 0;
   const clock = leader?.clock;
+  const isSingle = leader?.members.length === 1 && leader.expectsPeers !== true;
   return [
     `${any?.group === undefined ? 'cluster' : `group ${any.group}`} ${id}  ${paintState(describeHealth(view), terminal)}`,
     `term ${any?.term ?? '–'}  leader ${leader?.name ?? 'none'}`,
     `commit ${any?.commitIndex ?? '–'}`,
-    `tolerates ${countOf(tolerated, 'failure')}`,
+    isSingle ? 'single node' : `tolerates ${countOf(tolerated, 'failure')}`,
     ...describePendingChanges(view),
     ...(uncompared > 0 ? [`${uncompared} states not compared`] : []),
     ...(clock?.kind === 'disputed' ? [`clocks differ by ${formatSeconds(clock.spreadMs)}`] : []),

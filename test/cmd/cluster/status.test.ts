@@ -37,6 +37,17 @@ test('status prints a summary line and one row per member', async () => {
   );
 });
 
+test.each([
+  [false, 'single node'],
+  [true, 'tolerates 0 failures'],
+])('a lone node that expects peers: %s, is shown with "%s"', async (expectsPeers, text) => {
+  const client = new FakeClient();
+  const leader = sampleLeader({});
+  const members = leader.members.filter(({ name }) => name === 'n1');
+  client.statuses.set(addressOf('n1'), { ...leader, members, expectsPeers });
+  expect((await show(client, 'table')).io.stdout).toContain(`commit 100   ${text}\n`);
+});
+
 const noDivergence = {
   fence: undefined,
   comparedIndex: asLogIndex(0),

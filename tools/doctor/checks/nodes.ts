@@ -124,9 +124,11 @@ const checkDiskSpeed: NodeCheck = (member, view) => {
     responding(view).some(
       (other) => isVoter(other) && other.impairment === undefined && !isDiskSlow(other, view),
     );
+  // A lone voter has no election to lose, and with few writes one slow sync stays the 99th percentile for hours.
+  const isHarmless = !hasSlowDisk(member, view) && view.members.filter(isVoter).length === 1;
   return {
     code: 'SLOW_DISK',
-    severity: 'warning',
+    severity: isHarmless ? 'note' : 'warning',
     problem: `the disk of ${name} is slow: ${detail}`,
     remedy: canTransfer
       ? 'Give it a faster disk, or one of its own. Meanwhile, let another node lead.'

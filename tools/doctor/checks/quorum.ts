@@ -121,8 +121,16 @@ export function checkMargin(view: ClusterView): readonly Finding[] {
   }
   if (voters.length < 3) {
     const problem = `with ${countOf(voters.length, 'voter')}, the cluster stops when a single node fails`;
-    const remedy = 'Add nodes until three vote.';
-    return [{ ...common, code: 'TOO_FEW_VOTERS', severity: 'warning', problem, remedy, command }];
+    const few = { ...common, code: 'TOO_FEW_VOTERS', problem };
+    if (voters.length === 1 && leader.expectsPeers !== true) {
+      const remedy = 'If it must keep serving while this host is down, add two hosts.';
+      return [{ ...few, severity: 'note', remedy, command: null }];
+    }
+    const remedy =
+      voters.length === 1
+        ? `The settings of ${leader.name} name other nodes. To stay with one, remove its join and initial-cluster, and restart it. Otherwise add nodes until three vote.`
+        : 'Add nodes until three vote.';
+    return [{ ...few, severity: 'warning', remedy, command }];
   }
   if (countTolerated(members, isHealthy) <= 0) {
     return [
