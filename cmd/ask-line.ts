@@ -10,10 +10,13 @@ export async function askLine(
     readonly input: NodeJS.ReadableStream;
     readonly output: NodeJS.WritableStream;
     readonly onInterrupt: () => void;
+    readonly isSecret?: boolean;
   },
 ): Promise<string> {
-  const { input, output, onInterrupt } = terminal;
-  const lines = createInterface({ input, output });
+  const { input, output, onInterrupt, isSecret = false } = terminal;
+  // As a terminal without an output, readline turns the echo off and shows nothing itself.
+  const lines = createInterface(isSecret ? { input, terminal: true } : { input, output });
+  if (isSecret) output.write(question);
   try {
     return await new Promise<string>((resolve, reject) => {
       lines.once('close', () => resolve(''));
@@ -22,5 +25,6 @@ export async function askLine(
     });
   } finally {
     lines.close();
+    if (isSecret) output.write('\n');
   }
 }

@@ -55,8 +55,9 @@ export class ProcessIo implements CommandIo {
     process.stderr.write(this.stderrIsJournal ? withPriority(text) : text);
   }
 
-  async ask(question: string): Promise<string> {
+  async ask(question: string, { isSecret = false } = {}): Promise<string> {
     return await askLine(question, {
+      isSecret,
       input: process.stdin,
       output: process.stderr,
       onInterrupt: interrupt,

@@ -14,8 +14,8 @@ export interface CommandIo extends ValueInput {
   writeOut(text: string | Uint8Array): Promise<void>;
   /** Never throws, because there is nowhere else to report a failure. */
   writeError(text: string): void;
-  /** Prompts for a line; returns '' at the end of input. Requires a terminal. */
-  ask(question: string): Promise<string>;
+  /** Prompts for a line; returns '' at the end of input. Requires a terminal, which does not show a secret. */
+  ask(question: string, how?: { readonly isSecret?: boolean }): Promise<string>;
   /**
    * Runs `command` in a shell, with `input` on its stdin, `environment` added to its variables, and this process's
    * stdout and stderr. Resolves to its exit code, or 128 if a signal killed it. Ctrl-C in the terminal does not reach

@@ -3,7 +3,7 @@ import { codeOf } from '../../base/errors.ts';
 import { isError } from '../../base/realms.ts';
 import { parseConfigFile } from '../config/config-file.ts';
 import { defaultPorts, hostDirectory, nodeSettings } from '../config/settings.ts';
-import { formatAddress, parseAddress, parseHost } from '../input/address.ts';
+import { formatAddress, isBeyondLoopback, parseAddress, parseHost } from '../input/address.ts';
 import type { Address } from '../input/address.ts';
 import { readTextFile } from '../input/text.ts';
 import type { CommandIo } from './command-io.ts';
@@ -25,7 +25,7 @@ function hasChosen({ endpoint, tlsCa, tokenFile }: HostDefaults, { environment }
 
 /**
  * Returns no options if the caller has chosen any, or may not read the node's settings. The same goes for a node without
- * TLS, which the usual defaults may reach.
+ * TLS, unless it listens on loopback and needs a token.
  */
 export async function readHostDefaults(given: HostDefaults, io: Io): Promise<HostDefaults> {
   if (hasChosen(given, io)) return {};
@@ -41,8 +41,14 @@ export async function readHostDefaults(given: HostDefaults, io: Io): Promise<Hos
   };
   const listener = parseHost(read('grpc'), '0.0.0.0');
   const port = ('value' in listener ? listener.value.port : undefined) ?? defaultPorts.grpc;
+  const tokenFile = read('admin-token-file');
+  if (read('tls-cert') === '') {
+    const host = 'value' in listener ? listener.value.host : '127.0.0.1';
+    if (tokenFile === '' || isBeyondLoopback({ host, port })) return {};
+    return { endpoint: formatAddress({ host, port }), tokenFile };
+  }
   const own = parseAddress(read('advertise'), { port });
-  if (read('tls-cert') === '' || 'problem' in own) return {};
+  if ('problem' in own) return {};
   // The settings name only the first members, which may be gone, so they are a last resort.
   const others = (await io.canConnect(own.value))
     ? []
@@ -50,7 +56,6 @@ export async function readHostDefaults(given: HostDefaults, io: Io): Promise<Hos
   const endpoints = [own.value, ...others].map((address) => `https://${formatAddress(address)}`);
   // A certificate from a public CA needs no file.
   const hasCa = await readTextFile(caPath, io).then(Boolean, () => false);
-  const tokenFile = read('admin-token-file');
   return {
     endpoint: [...new Set(endpoints)].join(','),
     ...(hasCa && { tlsCa: caPath }),

@@ -8,6 +8,7 @@ import type { RawGlobalOptions } from '../common/global-options.ts';
 import { parseInteger } from '../input/number.ts';
 import { valueOf, valuesOf } from '../input/parsed.ts';
 import { expandHome } from '../input/path.ts';
+import { serverCommand } from '../server/command.ts';
 import type * as Setup from './setup.ts';
 
 type Deps = { readonly io: CommandIo; readonly clock: Clock; readonly randomBytes: RandomBytes };
@@ -101,7 +102,7 @@ export function setupCommands(deps: Deps): readonly Command[] {
   ] as const) {
     cert.addCommand(command.action(async () => await run(step, command, deps)));
   }
-  return [init, cert];
+  return [serverCommand(deps), init, cert];
 }
 
 function directoryCommand(name: string, description: string): Command {

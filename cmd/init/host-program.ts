@@ -1,9 +1,14 @@
 /**
- * The part of install.sh that runs on a host, as root. It is sent in single quotes, so it has none. A step's last line
- * of output is its result.
+ * The steps that install.sh and `kvorum setup` run on a host, as root. They are sent in single quotes, so they have none.
+ * A step's last line of output is its result.
  */
 import { hostDirectory as config } from '../config/settings.ts';
 import { releasedUnitHashes } from './released-units.ts';
+
+const markers = '/var/lib/kvorum-marker';
+export const restoringFile = `${markers}/restoring`;
+/** This file in the node's settings says that `kvorum setup` manages the node. */
+export const serverFile = 'single-node';
 
 /** The settings of a unit that decide what its process can read and write. None runs a command or removes a file. */
 const accessSettings = [
@@ -114,9 +119,29 @@ const restoreSteps = `  (before-restore)
     choose_unit
     replace_unit
     activate $folder
-    systemctl enable --quiet --now kvorum ;;
+    systemctl enable --quiet --now kvorum
+    install_timers ;;
   (after-restore)
     rm -f $restoring ;;`;
+
+/** The steps by which the node of `kvorum setup` becomes the first of a cluster. */
+const growSteps = `  (show)
+    # The mark tells these lines from those of a login script.
+    [ ! -f ${config}/$3 ] || sed "s/^/=/" ${config}/$3 ;;
+  (grow)
+    new=$(mktemp -d)
+    trap "rm -rf $new" EXIT
+    tar -xof - -C $new
+    own=$new/nodes/$node
+    [ -f $old_settings ] || cp -p ${config}/kvorum.yaml $old_settings
+    # The node keeps its data directory, and each setting that the cluster does not change.
+    grep -Ev "^(#|data:)" $own/kvorum.yaml > $new/added
+    sed -n "s/^\\([a-z-]*\\):.*/^\\1:/p" $new/added > $new/keys
+    { grep -vf $new/keys $old_settings; cat $new/added; } > $new/kvorum.yaml
+    rm $own/kvorum.yaml
+    for file in $new/ca.pem $own/* $new/kvorum.yaml; do put $file; done
+    systemctl restart kvorum
+    rm ${config}/${serverFile} $old_settings ;;`;
 
 /** Where a host keeps a backup file from the operator's machine during its restore. */
 export const receivedBackup = '/var/lib/kvorum-restore/backup';
@@ -132,14 +157,35 @@ umask 022
 cd /
 sudo_path=$PATH
 PATH=/usr/local/bin:$PATH:/usr/sbin:/sbin
-markers=/var/lib/kvorum-marker
-restoring=$markers/restoring
+markers=${markers}
+restoring=${restoringFile}
+old_settings=${config}/kvorum.yaml.single
 received=${receivedBackup}
 ${unitFunctions}
 is_installed() { [ -f ${config}/kvorum.yaml ] && command -v kvorum > /dev/null; }
 activate() {
   ln -sf $1/bin/kvorum /usr/local/bin/.kvorum
   mv -f /usr/local/bin/.kvorum /usr/local/bin/kvorum
+}
+# The timers follow the active release, and an older release has none. A timer that was masked or disabled stays so.
+install_timers() {
+  from=$(readlink -f $(command -v kvorum))
+  from=\${from%/bin/*}/deploy/systemd
+  added= is_changed=
+  for name in kvorum-doctor.service kvorum-doctor.timer kvorum-verify.service kvorum-verify.timer; do
+    to=/etc/systemd/system/$name
+    if [ -L $to ] || cmp -s $from/$name $to || [ ! -f $from/$name -a ! -f $to ]; then continue; fi
+    is_changed=yes
+    if [ -f $from/$name ]; then
+      [ -f $to ] || [ \${name#*.} = service ] || added="$added $name"
+      install -m 644 $from/$name $to
+    else
+      systemctl disable --quiet --now $name
+      rm $to
+    fi
+  done
+  [ -z "$is_changed" ] || systemctl daemon-reload
+  [ -z "$added" ] || systemctl enable --quiet --now $added
 }
 # Renamed into place, because a running node watches these files.
 put() { install -m 640 -g kvorum $1 ${config}/.new; mv -f ${config}/.new ${config}/\${1##*/}; }
@@ -152,17 +198,18 @@ case $step in
         if [ -s ${config}/$file ] && echo "$sums" | grep -Fxq "$(cksum < ${config}/$file)"; then match=yes; fi
       done
       name=$(sed -n "s/^name:[^A-Za-z0-9#]*\\([A-Za-z0-9-]*\\).*/\\1/p" ${config}/kvorum.yaml)
-      if [ -z "$match" ]; then echo "foreign cluster"; exit; fi
+      if [ -z "$match" ] && [ ! -f ${config}/${serverFile} ]; then echo "foreign cluster"; exit; fi
       if [ "\${name:-$node}" != $node ]; then echo "other $name"; exit; fi
+      if [ -f ${config}/${serverFile} ]; then echo "single $(uname -m)"; exit; fi
     fi
     if is_installed; then echo "installed $(uname -m)"; else echo "empty $(uname -m)"; fi ;;
   (unpack)
-    release=$3
+    release=$3 gzip=\${4-z}
     mkdir -p /opt /usr/local/bin
     # A broken connection must leave nothing that looks like a release.
     new=$(mktemp -d /opt/.kvorum.XXXXXX)
     trap "rm -rf $new" EXIT
-    tar -xzof - -C $new
+    tar -x\${gzip}of - -C $new
     chmod -R u=rwX,go=rX $new/$release
     $new/$release/bin/kvorum --version > /dev/null ||
       { echo "$node: the archive does not run here; if a library is missing, install its package, such as libatomic1" >&2; exit 1; }
@@ -181,7 +228,7 @@ case $step in
     trap "rm -rf $new" EXIT
     tar -xof - -C $new
     own=$new/nodes/$node
-    cp $new/ca.pem $own/
+    [ ! -f $new/ca.pem ] || cp $new/ca.pem $own/
     id kvorum > /dev/null 2>&1 || useradd --system --user-group kvorum
     if [ ! -f ${config}/kvorum.yaml ]; then
       install -d -m 750 -g kvorum ${config}
@@ -205,7 +252,7 @@ case $step in
     if [ -x /usr/local/bin/kvorum ] && ! (PATH=$sudo_path; command -v kvorum > /dev/null); then
       ln -sf /usr/local/bin/kvorum /usr/bin/kvorum || echo "$node: sudo will need the path /usr/local/bin/kvorum"
     fi
-    if [ $mode = install ]; then rm -f $restoring; systemctl enable --quiet --now kvorum; fi ;;
+    if [ $mode = install ]; then rm -f $restoring; systemctl enable --quiet --now kvorum; install_timers; fi ;;
   (compare-unit)
     folder=$3
     choose_unit
@@ -236,10 +283,16 @@ case $step in
     replace_unit
     activate $folder
     systemctl restart kvorum
+    install_timers
     echo restarted ;;
   (stop)
     systemctl stop kvorum ;;
+  (pid)
+    read_unit MainPID ;;
+  (make-directory)
+    [ -e "$3" ] || install -d -m 700 -o kvorum -g kvorum "$3" ;;
 ${restoreSteps}
+${growSteps}
   (log)
     journalctl -u kvorum -o cat -n 10 --no-pager ;;
 esac`;

@@ -6,6 +6,7 @@ import { oldestClusterVersion } from '../../api/model/index.ts';
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { growFunctions } from './grow-script.ts';
 import { clusterFiles, hostProgram, memberFile } from './host-program.ts';
 import type { NodeHost } from './hosts.ts';
 import { restoreFunctions } from './restore-script.ts';
@@ -35,6 +36,8 @@ usage="usage: sh $0 ARCHIVE [NODE...]
          stops all nodes, and then starts them with the archive; the cluster is unavailable meanwhile
        sh $0 --restore SOURCE [--at POINT] [--identity FILE] ARCHIVE [NODE...]
          installs empty hosts with the data of a backup; also takes --cluster, --history and --expiries of kvorum backup restore
+       sh $0 --grow ARCHIVE
+         makes the node of kvorum setup the first of this cluster, with its data, tokens and backup, and installs the others
        sh $0 --certificates [NODE...]
          copies the nodes' certificates and the CA's"
 fail() { echo "error: $*" >&2; exit 1; }
@@ -68,7 +71,7 @@ send_files() {
   environment=
   if [ -f "$here/environment" ]; then environment=environment; fi
   # Without the variable, the tar of macOS adds files of its own.
-  COPYFILE_DISABLE=1 tar -chf - -C "$here" kvorum.service ca.pem $environment "nodes/$node" | on_host files $mode
+  COPYFILE_DISABLE=1 tar -chf - -C "$here" kvorum.service ca.pem $environment "nodes/$node" | on_host \${1-files $mode}
 }
 
 read_status() { report=$(kvorum status --no-color "$@" 2>&1); }
@@ -116,6 +119,7 @@ END
   to_reuse="If that node is no longer needed, stop it, and move ${config}, its data and /var/lib/kvorum-marker elsewhere"
   case $user:$code:$result in
     (*:0:installed\\ *) ;;
+    (*:0:single\\ *) [ $mode = grow ] || fail "$host has the node of kvorum setup; nothing was changed. To make it the first node of this cluster, use --grow. To upgrade it alone, run kvorum setup there" ;;
     (*:0:empty\\ *) require_current_secrets ;;
     (*:0:foreign\\ *) fail "$host has a node of another cluster: no secret or certificate in ${config} is one of $here; nothing was changed. Check the host's name. $to_reuse" ;;
     (*:0:other\\ *) fail "$host has the node \${result#* }, not $node; nothing was changed. Check the host's name. $to_reuse" ;;
@@ -123,8 +127,9 @@ END
     (*) fail "$user cannot use sudo without a password on $host; nothing was changed. Add the line \\"$user ALL=(ALL) NOPASSWD:ALL\\" with visudo there. $change" ;;
   esac
   case $mode:$result in
-    (install:installed* | certificates:installed*) installed="$installed $node "; return ;;
-    (install:* | restore:* | upgrade:installed*) ;;
+    (install:installed* | certificates:installed* | grow:installed*) installed="$installed $node "; return ;;
+    (grow:single*) single=$node; return ;;
+    (install:* | restore:* | grow:* | upgrade:installed*) ;;
     (*) fail "$node is not installed on $host; nothing was changed. Install it with sh $0 ARCHIVE $node, or name the other nodes" ;;
   esac
   cpu=$(echo "\${result#* }" | sed 's/^x86_64$/x64/; s/^aarch64$/arm64/')
@@ -355,11 +360,13 @@ upgrade_cluster() {
 
 ${restoreFunctions}
 
-mode=install force= stop_all= archive= nodes= installed= result= source= identities= restore_options=
+${growFunctions}
+
+mode=install single= force= stop_all= archive= nodes= installed= result= source= identities= restore_options=
 while [ $# -gt 0 ]; do
   case $mode:$1 in
     (*:--help | *:-h) echo "$usage"; exit ;;
-    (install:--upgrade | install:--certificates) mode=\${1#--} ;;
+    (install:--upgrade | install:--certificates | install:--grow) mode=\${1#--} ;;
     (install:--restore) mode=restore; add_restore_option "$@"; shift ;;
     (*:--at | *:--identity | *:--cluster | *:--history | *:--expiries) add_restore_option "$@"; shift ;;
     (*:--force) force=yes ;;
@@ -390,8 +397,9 @@ for each in $nodes; do
 done
 [ -f "$here/ca.pem" ] || fail "$here/ca.pem is missing"
 if [ $mode = restore ]; then check_restore; fi
+[ $mode != grow ] || [ "$named$groups" = g1 ] || fail "--grow takes no node names, and a cluster of one group"
 # If nodes are installed by name, the cluster may still lack others, so there is nothing to wait for.
-if [ $mode = upgrade ] || [ $mode = restore ] || [ "$mode$named" = install ]; then
+if [ $mode != certificates ] && [ "$mode\${named:+ by name}" != "install by name" ]; then
   command -v kvorum > /dev/null || fail "kvorum is not in your PATH; add $release/bin"
   . "$here/env.sh"
 fi
@@ -404,6 +412,7 @@ case $mode in
     if [ -z "$named" ]; then await_cluster; record_members; fi ;;
   (upgrade) upgrade_cluster; record_members ;;
   (restore) restore_cluster; record_members ;;
+  (grow) grow_cluster ;;
   (certificates)
     for each in $nodes; do
       choose "$each"

@@ -9,6 +9,13 @@ import { readVersion } from '../version.ts';
 import { membersOf } from './hosts.ts';
 import type { NodeHost } from './hosts.ts';
 
+const data = '/var/lib/kvorum';
+const secretFiles = {
+  'cluster-secret-file': `${hostDirectory}/cluster-secret`,
+  'admin-token-file': `${hostDirectory}/admin-token`,
+  'metrics-token-file': `${hostDirectory}/metrics-token`,
+};
+
 const peerOf = ({ host }: NodeHost): string => formatAddress({ host, port: ports.peer });
 
 export const endpointOf = ({ host }: NodeHost): string =>
@@ -31,7 +38,7 @@ export function nodeConfig(
     formatAddress({ host: usesIPv6 ? '::' : '0.0.0.0', port });
   const settings = {
     name: node.name,
-    data: '/var/lib/kvorum',
+    data,
     advertise: node.host,
     http: listen(ports.http),
     grpc: listen(ports.grpc),
@@ -44,12 +51,19 @@ export function nodeConfig(
       'first-group': membersOf(cluster.members, undefined).map(peerOf),
     }),
     'auto-heal': true,
-    'cluster-secret-file': `${hostDirectory}/cluster-secret`,
-    'admin-token-file': `${hostDirectory}/admin-token`,
-    'metrics-token-file': `${hostDirectory}/metrics-token`,
+    ...secretFiles,
     'tls-cert': `${hostDirectory}/cert.pem`,
     'tls-key': `${hostDirectory}/key.pem`,
   };
+  return configOf(settings);
+}
+
+/** The first name that `kvorum init` gives, so that this node can become the first of a cluster. */
+export const serverNode = 'n1';
+/** For `kvorum setup`. By default, every port is on loopback. */
+export const serverConfig = configOf({ name: serverNode, data, ...secretFiles });
+
+function configOf(settings: object): string {
   return `# \`kvorum start --help\` lists all settings.\n${stringify(settings)}`;
 }
 
@@ -129,8 +143,12 @@ export function installCommand(directory: string, ...args: readonly string[]): s
   return ['sh', local(directory, 'install.sh'), ...args].join(' ');
 }
 
+export function releaseName(): string {
+  return `kvorum-${readVersion()}-linux-${process.platform === 'linux' ? process.arch : 'x64'}`;
+}
+
 export function archiveName(): string {
-  return `kvorum-${readVersion()}-linux-${process.platform === 'linux' ? process.arch : 'x64'}.tar.gz`;
+  return `${releaseName()}.tar.gz`;
 }
 
 function local(...parts: readonly string[]): string {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { denoPath, root } from '../system/clients/client-process.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
-import { Hosts, install, s3Endpoint } from './hosts.ts';
+import { countCommands, Hosts, install, s3Endpoint } from './hosts.ts';
 
 const page = readFileSync(join(root, 'docs/operations/deploy.md'), 'utf8');
 const blocks = page.split(/^## /m).flatMap((section) =>
@@ -85,15 +85,6 @@ async function capture(
   await once(tcpdump, 'close');
   const hasTraffic = Buffer.concat(chunks).length > 2 * writes * (key.length + value.length);
   return { hasTraffic, key: has(key), value: has(value) };
-}
-
-/** A here-document belongs to its command. Each part of a list or pipeline counts, and a loop cannot be counted. */
-function countCommands(script: string): number {
-  if (/\bdone\b/.test(script)) return Infinity;
-  return script
-    .replaceAll(/<<END\n.*?^END$/gms, '')
-    .split(/[\n;&|]+/)
-    .filter((part) => part.trim() !== '').length;
 }
 
 const firstSteps = blocks.filter(({ heading }) => heading === 'Three hosts');

@@ -9,11 +9,11 @@
 #   hosts.sh wipe NAME        a loss of power and of the disk
 #   hosts.sh boot NAME        switches a host on again, and waits for SSH
 #
-# $HOSTS/share is /share on every machine. The operator reaches ubuntu@nodeN.example and root@nodeN.example over SSH.
+# $HOSTS/meminfo, if it exists, is /proc/meminfo there. $HOSTS/share is /share on every machine. The operator reaches ubuntu@nodeN.example and root@nodeN.example over SSH.
 set -eu
 : "${HOSTS:?set HOSTS to a folder}"
 self=$(readlink -f "$0")
-packages=systemd,systemd-sysv,dbus,openssh-server,sudo,libatomic1,iproute2,procps,curl,haproxy,tcpdump
+packages=systemd,systemd-sysv,dbus,openssh-server,sudo,libatomic1,iproute2,procps,curl,haproxy,caddy,tcpdump
 # Later runs reuse this, because debootstrap takes a minute or more.
 debian=${DEBIAN:-${TMPDIR:-/tmp}/kvorum-ci-debian-$(cksum <<< "$packages" | cut -d ' ' -f 1)}
 export DEBIAN=$debian
@@ -48,6 +48,7 @@ printf 'BatchMode yes\nKexAlgorithms curve25519-sha256\n' > /root/.ssh/config
 printf '127.0.0.1 localhost\n10.77.0.100 operator\n' > /etc/hosts
 for n in $(seq 9); do echo "10.77.0.$n node$n.example node$n"; done >> /etc/hosts
 : > /etc/resolv.conf
+rm /etc/systemd/system/multi-user.target.wants/caddy.service
 : > /etc/machine-id
 rm -f /etc/hostname /var/lib/dbus/machine-id
 for unit in console-getty.service getty@.service haproxy.service e2scrub_reap.service \
@@ -132,6 +133,7 @@ case $1 in
     # Read-only, so that systemd changes no setting of the real machine.
     mount -o bind,ro proc/sys proc/sys
     [ ! -e proc/sysrq-trigger ] || mount -o bind,ro proc/sysrq-trigger proc/sysrq-trigger
+    [ ! -f "$HOSTS/meminfo" ] || mount --bind "$HOSTS/meminfo" proc/meminfo
     mount -t sysfs -o ro sysfs sys
     mount -t cgroup2 cgroup2 sys/fs/cgroup
     mount -t tmpfs -o mode=755 tmpfs dev

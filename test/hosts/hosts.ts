@@ -10,11 +10,20 @@ import { buildArchive } from '../system/clients/install/archive.ts';
 import { waitFor } from '../support/cluster/cluster-process.ts';
 
 const script = join(import.meta.dirname, 'hosts.sh');
-const s3Address = '10.77.0.100:9000';
+export const s3Address = '10.77.0.100:9000';
 
 /** What a node needs beside the keys in the manual, to reach the store of `serveS3`. */
 export const s3Endpoint = `AWS_ENDPOINT_URL=http://${s3Address}`;
 export const install = 'sh kvorum-cluster/install.sh';
+
+/** A here-document belongs to its command. Each part of a list or pipeline counts, and a loop cannot be counted. */
+export function countCommands(script: string): number {
+  if (/\bdone\b/.test(script)) return Infinity;
+  return script
+    .replaceAll(/<<END\n.*?^END$/gms, '')
+    .split(/[\n;&|]+/)
+    .filter((part) => part.trim() !== '').length;
+}
 
 export type Outcome = { readonly code: number | null; readonly output: string };
 
@@ -28,7 +37,12 @@ export class Hosts {
   /** /share on every machine. */
   readonly share = join(this.#directory, 'share');
 
-  constructor(count: number) {
+  /** `memoryKiB` is what programs take for the machine's memory. It limits nothing. */
+  constructor(count: number, { memoryKiB = 0 } = {}) {
+    const sizes = ['MemTotal', 'MemFree', 'MemAvailable'].map(
+      (name) => `${name}: ${memoryKiB} kB\n`,
+    );
+    if (memoryKiB > 0) writeFileSync(join(this.#directory, 'meminfo'), sizes.join(''));
     this.names = Array.from({ length: count }, (_, at) => `node${at + 1}`);
   }
 
@@ -68,7 +82,16 @@ export class Hosts {
   /** Serves the bucket `backups` from the operator's folder s3/. */
   async serveS3(): Promise<void> {
     await this.addProgram('rclone', String(execFileSync('sh', ['-c', 'command -v rclone'])).trim());
+    await this.startS3();
+  }
+
+  async stopS3(): Promise<void> {
+    await this.must('kill $(cat s3.pid)');
+  }
+
+  async startS3(): Promise<void> {
     this.spawn(`mkdir -p s3/backups
+      echo $$ > s3.pid
       exec rclone serve s3 s3 --addr ${s3Address} --auth-key YOUR-KEY-ID,YOUR-SECRET --config '' 2> s3.log`);
     await this.waitUntil('the store', `curl -s http://${s3Address}`);
   }
@@ -99,8 +122,17 @@ export class Hosts {
     return output;
   }
 
-  async waitUntil(what: string, text: string): Promise<void> {
-    await waitFor(what, async () => (await this.run(text)).code === 0 || undefined, 120_000, 200);
+  async waitUntil(
+    what: string,
+    text: string,
+    { timeoutMs = 120_000, pauseMs = 200 } = {},
+  ): Promise<void> {
+    await waitFor(
+      what,
+      async () => (await this.run(text)).code === 0 || undefined,
+      timeoutMs,
+      pauseMs,
+    );
   }
 
   async waitForHealth(health: string): Promise<void> {

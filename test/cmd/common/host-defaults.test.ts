@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KvorumClientOptions } from '../../../client/core/index.ts';
 import { readHostDefaults } from '../../../cmd/common/host-defaults.ts';
-import { nodeConfig } from '../../../cmd/init/templates.ts';
+import { nodeConfig, serverConfig } from '../../../cmd/init/templates.ts';
 import { identity } from '../../support/tls/identities.ts';
 import { FakeIo } from '../fake-io.ts';
 import { runCommand } from '../run-command.ts';
@@ -43,6 +43,11 @@ test.each([
   ['an unknown setting', `${config}newer: true\n`, endpoint],
 ])('settings with %s', async (_, text, expected) => {
   expect((await readHostDefaults({}, hostWith(text))).endpoint).toBe(expected);
+});
+
+test('the node of kvorum setup is reached on loopback, with its token', async () => {
+  const defaults = await readHostDefaults({}, hostWith(serverConfig));
+  expect(defaults).toEqual({ endpoint: '127.0.0.1:4513', tokenFile });
 });
 
 test('without the file of a CA, the public CAs apply', async () => {

@@ -1,0 +1,39 @@
+/** The functions of install.sh that make the node of `kvorum setup` the first of a cluster. */
+import { hostDirectory as config } from '../config/settings.ts';
+
+/** The other nodes start first and wait, so that the first node restarts only once the others are installed. */
+export const growFunctions = `# Copies a file of the chosen node's host into this directory.
+fetch_file() {
+  lines=$(on_host show $1 < /dev/null) || fail "cannot read ${config}/$1 on $host; no host was changed"
+  (umask 077; printf '%s\\n' "$lines" | sed -n 's/^=//p' > "$here/$1.tmp")
+  if [ -s "$here/$1.tmp" ]; then mv -f "$here/$1.tmp" "$here/$1"; else rm "$here/$1.tmp"; fi
+}
+is_voter() { has_row 'leader|follower' 'ok|disk slow'; }
+grow_cluster() {
+  first=\${all_nodes%% *}
+  [ -n "$single" ] || has_word "$installed" $first ||
+    fail "kvorum setup has installed no node on the first host; nothing was changed. Name that server first in kvorum init"
+  if [ -n "$single" ]; then
+    choose "$single"
+    for file in admin-token metrics-token; do
+      fetch_file $file
+      for each in $nodes; do cp "$here/$file" "$here/nodes/$each/"; done
+    done
+    # The new nodes need the credentials of the backup's store, and the URLs of the alarms.
+    [ -f "$here/environment" ] || fetch_file environment
+  fi
+  # Then no new node can begin an empty cluster.
+  record_members
+  mode=install
+  for each in $nodes; do choose "$each"; [ $node = $first ] || install_node; done
+  advice="Correct the cause, and run the same command again"
+  if [ -n "$single" ]; then
+    choose "$single"
+    echo "$node: restarting with TLS on $host"
+    send_files grow || fail "$node did not restart on $host. $advice"
+  fi
+  for each in $nodes; do choose "$each"; await_node is_voter; done
+  await_cluster
+  kvorum doctor || true
+  echo "The nodes now need TLS. For each project, run kvorum connect again, and restart its program."
+}`;
