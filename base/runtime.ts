@@ -29,6 +29,7 @@ export function isPermitted(permission: {
   readonly kind?: string;
   readonly host?: string;
   readonly variable?: string;
+  readonly path?: string;
 }): boolean {
   return realDeno === undefined || realDeno.permissions.querySync(permission).state === 'granted';
 }

@@ -12,6 +12,7 @@ import type { ClientParts, Runtime, Settings } from './assembly.ts';
 import type { Calls } from './internal/calls.ts';
 import { Kv } from './kv.ts';
 import { headerValue } from './core/header-value.ts';
+import { locate } from './deno-kv/locate.ts';
 import { isMonotonic, settingsOf } from './deno-kv/variables.ts';
 import type { ValueCodec } from './internal/values.ts';
 import { splitEndpoints } from './internal/settings.ts';
@@ -75,6 +76,8 @@ type OpenUrlOptions = {
   readonly timeoutMs?: number;
   /** The second argument of `Deno.openKv`, which overrides the environment. */
   readonly given?: unknown;
+  /** False if Deno has no client of its own. */
+  readonly mayLeaveToDeno?: boolean;
 };
 
 class NotGrpcError extends TypeError {
@@ -214,20 +217,25 @@ function toKv(
  * to Deno, which opens it or reports the failure in its own words. Only a response shows that, so this waits out an outage,
  * unless the program has given a time limit. Deno's own client would leave the program without queues until its restart.
  */
-export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv | undefined> {
+export async function openUrl(whole: string, options: OpenUrlOptions): Promise<Kv | undefined> {
   const { env, timeoutMs = timeoutMsDefault } = options;
   requireSockets();
+  const { url, nodes, ca, isDefault } = locate(whole, env);
+  // Only Kvorum's URLs have such a fragment. Deno would report its unknown CA instead of the real failure.
+  const isOurs = (nodes ?? ca) !== undefined || options.mayLeaveToDeno === false;
   const urls = urlsOf([url]);
   // No token of Kvorum has other characters.
-  if (urls === undefined || /[^!-~]/.test(options.token?.trim() ?? '')) return undefined;
+  if (urls === undefined || (!isOurs && /[^!-~]/.test(options.token?.trim() ?? '')))
+    return undefined;
   const given: ConnectOptions =
     options.given === undefined ? {} : resolveCluster([url, options.given]);
   const denoToken = headerValue('token', options.token);
-  const { token = denoToken, tls } = given;
+  const { token = denoToken } = given;
+  const tls = ca === undefined || given.tls?.ca !== undefined ? given.tls : { ca };
   // Deno would ignore these two, and so open another database.
-  const mayLeaveToDeno = token === denoToken && given.database === undefined;
-  const named = splitEndpoints(env('KVORUM_ENDPOINT')?.trim() || undefined)?.map(parseEndpoint);
-  const isDefault = urlsOf([env('DENO_KV_DEFAULT_PATH') ?? ''])?.[0]?.href === urls[0]?.href;
+  const mayLeaveToDeno = !isOurs && token === denoToken && given.database === undefined;
+  const listed = nodes && !isDefault ? undefined : env('KVORUM_ENDPOINT')?.trim() || undefined;
+  const named = splitEndpoints(listed)?.map(parseEndpoint) ?? nodes;
   const monotonic = isMonotonic(env);
   const assembly = assemble({ timeoutMs, monotonic, ...given, token, endpoints: [url] });
   const { clock, connection, tokens } = assembly.parts();
@@ -235,7 +243,15 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
   const openMs = Math.min(timeoutMs, timeoutMsDefault);
   const onSilence: RouteOptions['onSilence'] = (failure, beganAt) =>
     connection.warning?.onFailure(failure, { beganAt, timeoutMs: waits ? Infinity : 0 });
-  const wanted = { urls, named, isDefault, tls, allowsAnyPath: true, timeoutMs: openMs, onSilence };
+  const wanted = {
+    urls,
+    named,
+    isDefault: isDefault || nodes !== undefined,
+    tls,
+    allowsAnyPath: true,
+    timeoutMs: openMs,
+    onSilence,
+  };
   let isHopeless = false;
   const attempt = async (): Promise<Kv | undefined> => {
     const route = await findRouteWith(tokens ?? fixedToken(token), wanted);
@@ -246,7 +262,7 @@ export async function openUrl(url: string, options: OpenUrlOptions): Promise<Kv 
       isHopeless = !isSilent;
       throw noRouteError(route, url);
     }
-    const claims = { ...settingsOf(env), ...given, token, endpoints: route.endpoints };
+    const claims = { ...settingsOf(env), ...given, token, tls, endpoints: route.endpoints };
     const open: Opener['open'] = (deps) => followRoute(route, claims, { ...deps, openMs });
     try {
       return await openNow({ assembly, options: claims, open });

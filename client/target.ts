@@ -11,6 +11,7 @@ import {
   withoutIndex,
 } from './internal/settings.ts';
 import type { AccessOptions, CommonOptions, Location } from './internal/settings.ts';
+import { splitFragment } from './transport/url-fragment.ts';
 
 export const memoryPath = ':memory:';
 const grpcForm = /^(https?:\/\/)?([^/:[\]]+|\[[^\]]+\]):(\d+)\/?$/;
@@ -101,15 +102,19 @@ function resolvePath(args: readonly unknown[]): OpenPathOptions {
 
 export function resolveCluster(args: readonly unknown[]): ClusterTarget {
   const {
-    endpoints: given,
-    named,
+    endpoints: whole,
+    named: namedByVariable,
     ...options
   } = readSettings(args, {
     shape: clusterShape,
     // An import of `node:fs` would load its streams and promises.
     readFile: (path) => process.getBuiltinModule('node:fs').readFileSync(path, 'utf8'),
   });
-  if (given === undefined) throw noTarget();
+  if (whole === undefined) throw noTarget();
+  const parts = whole.map((endpoint) => splitFragment(endpoint));
+  const given = parts.map(({ url }) => url);
+  const named = namedByVariable ?? parts.find(({ nodes }) => nodes)?.nodes;
+  const ca = options.tls?.ca === undefined ? parts.find((part) => part.ca)?.ca : undefined;
   if (given.length === 0) throw new TypeError('openKv needs the address of at least one node');
   const urls = urlsOf(given);
   const endpoints =
@@ -123,6 +128,7 @@ export function resolveCluster(args: readonly unknown[]): ClusterTarget {
   return {
     ...options,
     endpoints,
+    ...(ca !== undefined && { tls: { ca } }),
     ...(urls && { urls }),
     ...(named && { named: named.map(parseEndpoint) }),
   };

@@ -52,6 +52,7 @@ export type { QueueMessage } from './queue/listen-call.ts';
 export type { ReadOptions } from './reads.ts';
 export { mayResume } from './streams/resumable-stream.ts';
 export { askIsReadOnly } from './admin/rights.ts';
+export { formatFragment } from '../transport/url-fragment.ts';
 export { findRoute } from '../transport/url-route.ts';
 export { watchKeys } from './streams/watch.ts';
 export { ContinuousBackupClient } from './admin/continuous-backup-client.ts';

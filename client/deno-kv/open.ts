@@ -9,8 +9,10 @@ import { nativeRuntime } from '../native/runtime.ts';
 import { openPatiently } from '../open-kv.ts';
 import { looksLikeAddress, memoryPath, resolveCluster, urlsOf } from '../target.ts';
 import type { ClusterTarget, OpenPathOptions } from '../target.ts';
+import { splitFragment } from '../transport/url-fragment.ts';
 import { keepingBuffers } from './buffers.ts';
 import { checkCodec } from './given-codec.ts';
+import { locate } from './locate.ts';
 import type { OpenOptions } from './types.ts';
 import { processVariable, settingsOf } from './variables.ts';
 
@@ -56,25 +58,28 @@ function targetOf(given: unknown, options: OpenOptions): ClusterTarget | OpenPat
   const hasToken = given !== name && processVariable('DENO_KV_ACCESS_TOKEN') !== undefined;
   const isHost = hasToken && /^[\w-]+(?:\.[\w-]+)*\.(?!db|sqlite|kv$)[a-z]+(?:$|\/)/i.test(path);
   if (options.implementation === 'remote' || looksLikeAddress(path) || isHost)
-    throw new TypeError(`openKv: ${JSON.stringify(path)} is no URL like http://127.0.0.1:4512`);
+    throw new TypeError(
+      `openKv: ${JSON.stringify(splitFragment(path).url)} is no URL like http://127.0.0.1:4512`,
+    );
   return { path };
 }
 
 /** The other variables describe the default database, so they apply to no other URL. */
 function clusterAt(url: string | undefined, options: OpenOptions, isGiven = false): ClusterTarget {
-  const defaultUrl = urlsOf([processVariable('DENO_KV_DEFAULT_PATH') ?? ''])?.[0];
-  const isDefault = !isGiven || defaultUrl?.href === urlsOf([url ?? ''])?.[0]?.href;
+  const located = url === undefined ? undefined : locate(url, processVariable);
+  const isDefault = !isGiven || located?.isDefault === true;
   const others = isDefault ? ['KVORUM_ENDPOINT', 'KVORUM_TOKEN_FILE', 'KVORUM_TLS_CA'] : [];
   const env = {
     ...Object.fromEntries(others.map((name) => [name, processVariable(name)])),
-    DENO_KV_DEFAULT_PATH: url,
+    DENO_KV_DEFAULT_PATH: located?.url,
     DENO_KV_ACCESS_TOKEN: processVariable('DENO_KV_ACCESS_TOKEN'),
   };
   const { accessToken } = options;
   const target = resolveCluster([{ env, accessToken, ...settingsOf(processVariable) }]);
   const isSecure = target.endpoints.some((endpoint) => endpoint.startsWith('https:'));
-  const ca = isSecure && target.tls === undefined ? withExtraCa() : undefined;
-  return { ...target, isDenoUrl: true, ...(ca && { tls: { ca } }) };
+  const ca = isSecure && target.tls === undefined ? (located?.ca ?? withExtraCa()) : undefined;
+  const named = target.named ?? located?.nodes;
+  return { ...target, isDenoUrl: true, ...(named && { named }), ...(ca && { tls: { ca } }) };
 }
 
 /** Returns the runtime's CAs and one more, as `DENO_CERT` means in Deno, which reads that variable itself. */

@@ -137,7 +137,8 @@ export function splitEndpoints(given: unknown): string[] | undefined {
     return given.flatMap((each) => splitEndpoints(each) ?? (isAbsent(each) ? '' : String(each)));
   if (typeof given !== 'string' && classOf(given) !== 'URL') return undefined;
   const text = String(given);
-  const parts = text.match(/[^\s,]+/g) ?? [''];
+  // The settings in a URL's fragment have commas of their own.
+  const parts = text.match(/[^\s,#]+#\w+=.*|[^\s,]+/gs) ?? [''];
   // The path of a URL may have a comma.
   const isOneUrl = /:\/\/[^\s,/]+\//.test(text) && parts.some((part) => !/:|^\.*\//.test(part));
   return isOneUrl ? [text] : parts;

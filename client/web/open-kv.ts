@@ -48,7 +48,8 @@ Object.defineProperty(openKv, opensNow, { value: openNow });
 function openNow(...args: readonly unknown[]): Kv {
   const settings = readSettings(args, {
     shape: { ...accessShape, ...fetchShape, tls: 'parsed' },
-    resolve: (url) => url && parseUrl(resolveInPage(url)),
+    // `fetch` can use neither the gRPC ports nor the CA in the fragment that `kvorum connect` writes.
+    resolve: (url) => url && parseUrl(resolveInPage(url.replace(/#\w+=.*/s, ''))),
   });
   const { token, database, timeoutMs, monotonic } = settings;
   const endpoints = settings.endpoints?.filter((url) => url !== '') ?? [];
