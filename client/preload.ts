@@ -4,11 +4,10 @@
  * `node --import kvorum/preload` and `bun --preload kvorum/preload` define `kvorum/deno-kv` on a global `Deno`.
  */
 import { asDenoKv as asOwnKv, defineGlobal } from './deno-kv/global.ts';
-import { Kv as StrictKv } from './deno-kv/kv.ts';
 import { deno } from './internal/deno-runtime.ts';
 import type { Kv } from './kv.ts';
+import { denoAdapter } from './preload/deno-adapter.ts';
 import { install, requireDenoKv } from './preload/install.ts';
-import { standInsFor } from './preload/stand-ins.ts';
 
 /** `Deno.Kv`, in a program that has Deno's types. */
 type DenoKv = typeof globalThis extends { Deno: { openKv: () => Promise<infer T> } } ? T : object;
@@ -17,12 +16,7 @@ let adapt = asOwnKv;
 if (deno === undefined) defineGlobal();
 else {
   const runtime = requireDenoKv('kvorum/preload');
-  const toDenoKv = standInsFor(runtime.Kv);
-  const standIns = {
-    atomic: standInsFor(runtime.AtomicOperation),
-    list: standInsFor(runtime.KvListIterator),
-  };
-  adapt = (kv) => toDenoKv(new StrictKv(kv, standIns));
+  adapt = denoAdapter(runtime);
   // Deno's own client waits out an outage, and its API has no way to set a time limit.
   install(runtime, { entry: import.meta.url, adapt, timeoutMs: Infinity });
 }

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, sep } from 'node:path';
 import { build } from 'esbuild';
-import { commonJs, entryPoints, mainCommonJs } from './lib/entry-points.mjs';
+import { commonJs, entryPoints, mainCommonJs, manifest } from './lib/entry-points.mjs';
 import { dist } from './lib/imports.mjs';
 import { keepNames } from './lib/keep-names.mjs';
-import { writeLicenses } from './lib/licenses.mjs';
+import { licensesOf, writeLicenses } from './lib/licenses.mjs';
 
 const folder = join(dist, 'client');
 const nodeExports = ['isDataDirectory', 'openEmbeddedNode', 'openMemoryNode'];
@@ -95,8 +95,59 @@ const bundlerSafe = {
   },
 };
 
+/** Replaces the embedded node, and every import of a built-in module. */
+const selfContained = {
+  name: 'self-contained',
+  setup(bundler) {
+    const refusal =
+      'kvorum.js opens only the URL of a cluster; for :memory: or a directory, install the package and start with --import kvorum/preload';
+    bundler.onResolve({ filter: /^node:|^\.\.\/node\/index\.js$/ }, ({ path }) => ({
+      path,
+      namespace: 'replaced',
+      sideEffects: false,
+    }));
+    bundler.onLoad({ filter: /./, namespace: 'replaced' }, ({ path }) => ({
+      contents: isBuiltin(path)
+        ? `module.exports = process.getBuiltinModule('${path}');`
+        : `function refuse() { throw new TypeError('${refusal}'); }
+           export { ${nodeExports.map((name) => `refuse as ${name}`).join(', ')} };`,
+    }));
+  },
+};
+
+/** Without imports, exports and `import.meta`, kvorum.js is both an ES module and CommonJS, as its project may need. */
+async function buildOneFile() {
+  const { outputFiles, metafile } = await build({
+    ...common,
+    entryPoints: ['client/one-file.js'],
+    format: 'iife',
+    minify: true,
+    // A user's bundler would put its helpers for newer syntax outside the function, where a Worker lacks them.
+    target: 'es2022',
+    banner: {},
+    // Only code that the file leaves out reads it.
+    logOverride: { 'empty-import-meta': 'silent' },
+    plugins: [selfContained, ourModules],
+  });
+  const notices = licensesOf(metafile, dist);
+  return `// deno-fmt-ignore-file
+// deno-lint-ignore-file
+// @ts-nocheck
+/* eslint-disable */
+/*! Kvorum ${manifest.version}: Deno.openKv and Deno.cron on a Kvorum cluster. Import it on your program's first line.
+kvorum connect writes this file, and replaces it at an upgrade. It holds no secret.
+License: ${manifest.license}, https://www.apache.org/licenses/LICENSE-2.0
+${notices && `\nIt includes:\n\n${notices}`}*/
+// prettier-ignore
+(function kvorumPreload() {
+'use strict';
+${outputFiles[0].text}})();
+`;
+}
+
 const client = { ...common, plugins: [withoutNode, ourModules] };
-const results = await Promise.all([
+const [oneFile, ...results] = await Promise.all([
+  buildOneFile(),
   build({
     ...client,
     entryPoints: entryPoints.filter(({ esm }) => esm.startsWith('client/')).map(({ esm }) => esm),
@@ -124,10 +175,11 @@ const results = await Promise.all([
   }),
 ]);
 
-// Only now, because the three builds read the compiled entry points.
+// Only now, because the builds read the compiled entry points.
 for (const name of readdirSync(folder)) if (name.startsWith('chunk-')) rmSync(join(folder, name));
 for (const { path, contents } of results.flatMap(({ outputFiles }) => outputFiles))
   writeFileSync(path, contents);
+writeFileSync(join(folder, 'kvorum.js'), oneFile);
 // To import a CommonJS file, Node.js searches all of its text for the exports.
 const lines = nodeExports.map((name) => `exports.${name} = node.${name};\n`);
 writeFileSync(

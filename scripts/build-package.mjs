@@ -20,6 +20,8 @@ const folders = ['bundle', 'protos', 'tools/console/public', 'web/lazy'];
 const entries = [
   ...entryPoints.flatMap(({ esm, esmTypes }) => [esm, esmTypes]),
   'web/server-only.js',
+  // `connect` and the console copy this.
+  'client/kvorum.js',
   // The Helm chart and links in an npx cache use these by their paths.
   'cmd/init/chart-secrets-main.js',
   'cmd/kvorum.js',

@@ -16,15 +16,22 @@ const env = {
   toObject: (): NodeJS.ProcessEnv => ({ ...variables() }),
 };
 
-export function defineGlobal(): void {
-  const members = { openKv, Kv, KvU64, cron };
+const defined = Symbol.for('kvorum.global');
+
+/** Whether any copy of the client has defined the global. */
+export function hasGlobal(): boolean {
+  return defined in (Object.getOwnPropertyDescriptor(globalThis, 'Deno')?.get ?? {});
+}
+
+export function defineGlobal(replaced: object = {}): void {
+  const members = { openKv, Kv, KvU64, cron, ...replaced };
   // Libraries that find a global `Deno` rely on these two.
   const defaults = { env, args: process.argv.slice(2) };
   const before = toObject(Reflect.get(globalThis, 'Deno'));
   let current: unknown = extend(before, defaults, { ...members, errors: errorsOf(before) });
   // A preload runs first, so a shim that the program assigns comes later.
   Object.defineProperty(globalThis, 'Deno', {
-    get: () => current,
+    get: Object.assign(() => current, { [defined]: true }),
     set(shim: unknown) {
       current =
         toObject(shim) === shim

@@ -1,4 +1,5 @@
 /** What both preloads do: replace `Deno.openKv` and `Deno.cron`, here and in every Worker. */
+import { codeOf } from '../../base/errors.ts';
 import { isError, toObject } from '../../base/realms.ts';
 import { notApplied } from '../core/errors.ts';
 import type { Cron } from '../deno-kv/cron.ts';
@@ -9,20 +10,25 @@ import type { DenoKvApi, DenoRuntime } from '../internal/deno-runtime.ts';
 import { denoUrlOf } from '../internal/environment.ts';
 import type { Kv } from '../kv.ts';
 import { openUrl } from '../open-kv.ts';
+import { looksLikeAddress } from '../target.ts';
+import { splitFragment } from '../transport/url-fragment.ts';
 import { addAdvice } from './advice.ts';
 import { preloadedCron } from './cron.ts';
 import { preloadInWorkers } from './workers.ts';
 
 type Preload = {
-  /** The URL of the preload's module. */
-  readonly entry: string;
   /** Returns what the program gets for an open database. */
   readonly adapt: (kv: Kv) => object;
   /** The time limit of a call. Default: as for `openKv`. */
   readonly timeoutMs?: number;
   /** Whether `Deno.openKv` takes the second argument of `openKv`. Deno ignores that argument. */
   readonly takesOptions?: boolean;
+  /** False if Deno has no client of its own. */
+  readonly mayLeaveToDeno?: boolean;
 };
+
+/** Takes each cluster that the program opens. The default database comes first. */
+type UseForCron = (open: () => Promise<Kv>) => void;
 
 export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
   if (deno !== undefined && hasKv(deno)) return deno;
@@ -31,7 +37,7 @@ export function requireDenoKv(name: string): DenoRuntime & DenoKvApi {
   );
 }
 
-function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
+export function hasKv(runtime: DenoRuntime): runtime is DenoRuntime & DenoKvApi {
   return runtime.openKv !== undefined;
 }
 
@@ -43,21 +49,40 @@ function adviseOnCertificate(error: unknown): never {
   throw error;
 }
 
+function adviseOnToken(error: unknown): never {
+  if (codeOf(error) === 'UNAUTHENTICATED') addAdvice(error, 'check DENO_KV_ACCESS_TOKEN');
+  throw error;
+}
+
+/** `entry` is the URL of the preload's module. */
 export function install(
   runtime: DenoRuntime & DenoKvApi,
-  { entry, adapt, takesOptions, ...options }: Preload,
+  { entry, ...preload }: Preload & { readonly entry: string },
 ): void {
+  replaceMembers(runtime, preload);
+  preloadInWorkers(runtime, entry);
+}
+
+export function replaceMembers(
+  runtime: DenoRuntime & DenoKvApi,
+  { adapt, takesOptions, ...options }: Preload,
+): UseForCron | undefined {
   const openWithDeno = runtime.openKv;
   const env = processVariable;
   const useForCron = runsCronOnce() ? installCron(runtime) : undefined;
 
   async function openKv(path?: unknown, ...more: unknown[]): Promise<object> {
     const url = denoUrlOf(path, env);
-    if (url === undefined) return await openWithDeno(path);
+    if (url === undefined) {
+      const name = path ?? env('DENO_KV_DEFAULT_PATH');
+      // Throws for a URL in quotes, which Deno would print whole, as the name of a file.
+      if (typeof name === 'string' && looksLikeAddress(name)) splitFragment(name);
+      return await openWithDeno(path);
+    }
     const token = runtime.env.get('DENO_KV_ACCESS_TOKEN');
     const given = takesOptions ? more[0] : undefined;
     const open = (): Promise<Kv | undefined> => openUrl(url, { token, env, given, ...options });
-    const kv = await open();
+    const kv = await (given === undefined ? open().catch(adviseOnToken) : open());
     if (kv === undefined) return await openWithDeno(path).catch(adviseOnCertificate);
     // The jobs get a client of their own, because the program may close `kv`.
     useForCron?.(async () => {
@@ -70,11 +95,10 @@ export function install(
 
   // `Deno.openKv` is a getter without a setter.
   Object.defineProperty(runtime, 'openKv', { value: openKv, configurable: true });
-  preloadInWorkers(runtime, entry);
+  return useForCron;
 }
 
-/** Returns the function that takes each cluster that the program opens. The default database comes first. */
-function installCron(runtime: DenoRuntime): ((open: () => Promise<Kv>) => void) | undefined {
+function installCron(runtime: DenoRuntime): UseForCron | undefined {
   const { cron: own }: { cron?: Cron } = toObject(runtime);
   const hasCluster =
     processVariable('DENO_KV_DEFAULT_PATH') === undefined

@@ -15,14 +15,26 @@ declare const location: { readonly href: string } | undefined;
 export function preloadInWorkers(runtime: DenoRuntime, entry: string): void {
   // In a bundle, `entry` is the whole program, which a Worker must not run again.
   if (import.meta.url === entry || !/\/preload\/workers\.[jt]s$/.test(import.meta.url)) return;
+  importInWorkers(runtime, () => entry);
+}
+
+/** Makes each Worker import the URL that `entryOf` returns. `onOther` is called before one starts that cannot. */
+export function importInWorkers(
+  runtime: DenoRuntime,
+  entryOf: () => string,
+  onOther?: () => void,
+): void {
   Worker = new Proxy(Worker, {
     construct(DenoWorker, args: WorkerArgs, newTarget: typeof Worker): object {
       const start = (given: WorkerArgs): object => Reflect.construct(DenoWorker, given, newTarget);
       const [specifier, options] = args;
       // With permissions of its own, a Worker might not be allowed to load the client.
       const isPlain = options?.type === 'module' && options.deno?.permissions === undefined;
-      const source = isPlain ? mainModuleFor(runtime, entry, specifier) : undefined;
-      if (source === undefined) return start(args);
+      const source = isPlain ? mainModuleFor(runtime, entryOf(), specifier) : undefined;
+      if (source === undefined) {
+        onOther?.();
+        return start(args);
+      }
       const url = URL.createObjectURL(source);
       try {
         return start([url, options]);

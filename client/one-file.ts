@@ -1,0 +1,110 @@
+/**
+ * The source of `kvorum.js`, which a program imports on its first line. Unlike `preload.ts`, it needs no flag of Deno, and
+ * takes a missing `DENO_KV_DEFAULT_PATH` for a mistake: the program would otherwise write to a local file unnoticed.
+ */
+import { toObject } from '../base/realms.ts';
+import { isPermitted } from '../base/runtime.ts';
+import { AtomicOperation } from './deno-kv/atomic-operation.ts';
+import type { Cron } from './deno-kv/cron.ts';
+import { asDenoKv, defineGlobal, hasGlobal } from './deno-kv/global.ts';
+import { Kv } from './deno-kv/kv.ts';
+import { KvListIterator } from './deno-kv/list-iterator.ts';
+import { cron, KvU64, openKv } from './deno-kv/members.ts';
+import { openClient } from './deno-kv/open.ts';
+import { processVariable } from './deno-kv/variables.ts';
+import { deno } from './internal/deno-runtime.ts';
+import type { DenoRuntime } from './internal/deno-runtime.ts';
+import { denoUrlOf } from './internal/environment.ts';
+import { denoAdapter } from './preload/deno-adapter.ts';
+import { hasKv, replaceMembers, requireDenoKv } from './preload/install.ts';
+import { importInWorkers } from './preload/workers.ts';
+import { looksLikeAddress } from './target.ts';
+import { splitFragment } from './transport/url-fragment.ts';
+
+/** The build wraps the whole file in this function. A Worker gets its text, because in a bundle the file has no URL. */
+declare const kvorumPreload: () => void;
+
+/** A development server evaluates the file again, and a Worker may import it too. */
+const installed = Symbol.for('kvorum.one-file');
+
+if (deno === undefined) {
+  // Tests may have preloaded the package, which has `:memory:`.
+  if (!hasGlobal())
+    defineGlobal({ openKv: checking(openKv, checkPath), cron: checking(cron, requireDefault) });
+} else if (!(installed in deno)) {
+  Object.defineProperty(deno, installed, { value: true });
+  installInDeno(deno);
+}
+
+function installInDeno(runtime: DenoRuntime): void {
+  const adapt = hasKv(runtime) ? denoAdapter(runtime) : undefined;
+  if (adapt === undefined)
+    define(runtime, { Kv, KvU64, AtomicOperation, KvListIterator, openKv: lacking('kv') });
+  if (!('cron' in runtime)) define(runtime, { cron: lacking('cron') });
+  const useForCron = replaceMembers(requireDenoKv('kvorum.js'), {
+    adapt: adapt ?? asDenoKv,
+    timeoutMs: Infinity,
+    mayLeaveToDeno: adapt !== undefined,
+  });
+  const checkCron = (): void => {
+    requireDefault();
+    // A library may have loaded `.env` after the first line.
+    if (denoUrlOf(undefined, processVariable) !== undefined) useForCron?.(openClient);
+  };
+  const replaced: { readonly openKv?: typeof openKv; readonly cron?: Cron } = toObject(runtime);
+  define(runtime, {
+    openKv: replaced.openKv && checking(replaced.openKv, checkPath),
+    cron: replaced.cron && checking(replaced.cron, checkCron),
+  });
+  let entry: string | undefined;
+  const source = (): Blob =>
+    new Blob([`(${String(kvorumPreload)})();`], { type: 'text/javascript' });
+  importInWorkers(runtime, () => (entry ??= URL.createObjectURL(source())), requireDefault);
+}
+
+function define(runtime: DenoRuntime, members: object): void {
+  for (const [name, value] of Object.entries(members))
+    Object.defineProperty(runtime, name, { value, configurable: true });
+}
+
+function lacking(feature: 'kv' | 'cron'): () => never {
+  return () => {
+    throw new TypeError(`a database that is not Kvorum's needs Deno's flag --unstable-${feature}`);
+  };
+}
+
+/** Runs `check` before each call. `openKv` fails by rejecting, and `cron` by throwing. */
+function checking<F extends (...args: never[]) => unknown>(
+  member: F,
+  check: (first: unknown) => void,
+): F {
+  return new Proxy(member, {
+    apply(_, self, args): unknown {
+      try {
+        check(args[0]);
+      } catch (error) {
+        if (check === checkPath) return Promise.reject(error);
+        throw error;
+      }
+      return Reflect.apply(member, self, args);
+    },
+  });
+}
+
+function checkPath(path: unknown): void {
+  const name = path ?? requireDefault();
+  if (typeof name !== 'string' || denoUrlOf(name, processVariable) !== undefined) return;
+  if (looksLikeAddress(name))
+    throw new TypeError(`not a URL like http://127.0.0.1:4512: ${splitFragment(name).url}`);
+}
+
+function requireDefault(): string {
+  const variable = 'DENO_KV_DEFAULT_PATH';
+  const value = processVariable(variable);
+  if (value !== undefined) return value;
+  throw new TypeError(
+    isPermitted({ name: 'env', variable })
+      ? `kvorum.js needs ${variable} and DENO_KV_ACCESS_TOKEN: start the program with --env-file=.env, which kvorum connect writes`
+      : `kvorum.js may not read ${variable} and DENO_KV_ACCESS_TOKEN: start the program with --allow-env`,
+  );
+}
