@@ -54,6 +54,7 @@ import { completionCommand, completionRequest } from './completion/command.ts';
 import { listCandidates } from './completion/candidates.ts';
 import { completionTimeout, listNames } from './completion/names.ts';
 import type { NodeConfig } from './config/config.ts';
+import { connectCommand } from './connect/command.ts';
 import { consoleCommand } from './console/command.ts';
 import { exitCodes } from './exit-codes.ts';
 import { benchHelp, chaosHelp, simHelp, upHelp } from './help.ts';
@@ -188,7 +189,11 @@ class ProgramRun {
       this.exitCode = await start(given, this.#deps);
     });
     const groups = {
-      'Get started:': [this.#upCommand(), consoleCommand(this.#deps)],
+      'Get started:': [
+        this.#upCommand(),
+        connectCommand(this.#run, this.#deps.openClient),
+        consoleCommand(this.#deps),
+      ],
       'Work with data:': [
         kvCommand(this.#run, this.#deps),
         indexCommand(this.#run),

@@ -124,7 +124,7 @@ export async function replaceDatabase(
 }
 
 /** Formats 16 random bytes as a version 4 UUID (RFC 9562). */
-function uuidFrom(bytes: Uint8Array): string {
+export function uuidFrom(bytes: Uint8Array): string {
   const own = Buffer.from(bytes);
   own[6] = ((own[6] ?? 0) & 0x0f) | 0x40;
   own[8] = ((own[8] ?? 0) & 0x3f) | 0x80;

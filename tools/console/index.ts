@@ -7,5 +7,7 @@
 export { connectToCluster, connectToEmbedded } from './server/backend.ts';
 export type { Backend, Controls } from './server/backend.ts';
 export type { ControlAction, ControlsState, NodeControlState } from './server/cluster/types.ts';
+export { oneFileName, readOneFile } from './server/connect/one-file.ts';
+export { findAddresses } from './server/connect/routes.ts';
 export { startConsole } from './server/listen.ts';
 export type { ConsoleOptions, RunningConsole } from './server/listen.ts';

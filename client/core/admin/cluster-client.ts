@@ -1,4 +1,5 @@
 /** The client of the command line, the console and transfers. Its parts connect on demand, all to the same cluster. */
+import { kvMethods } from '../../../api/index.ts';
 import type { GroupsOverview, NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { within } from '../../../base/waits.ts';
@@ -92,6 +93,13 @@ export class ClusterClient extends KvorumClient {
       new KvorumClient({ ...this.#options, endpoints: [endpoint] }, this.#deps);
     this.#others.set(endpoint, other);
     return await other.status(endpoint, options);
+  }
+
+  /** Asks the one node at `endpoint` for its HTTP port. */
+  async httpPort(endpoint: string, timeoutMs: number): Promise<number> {
+    const options = { ...this.#options, endpoints: [endpoint], timeoutMs };
+    const node = new KvorumClient(options, this.#deps);
+    return (await node.call(kvMethods.Identify, {}).finally(() => node.close())).httpPort;
   }
 
   /** Like `groups.list`, but asks the nodes of one group. */

@@ -1,5 +1,5 @@
 /** How routes reach the cluster or the embedded node. Every call carries the console's one token, which no route sees. */
-import { kvMethods, type NodeStatus } from '../../../api/index.ts';
+import type { NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import {
   Channel,
@@ -42,6 +42,8 @@ export type Cluster = {
   httpPort(endpoint: string, timeoutMs: number): Promise<number>;
   /** The absolute path of a private CA's certificate. */
   readonly caFile: string | undefined;
+  /** The CAs that replace the default ones, in PEM. */
+  readonly ca: string | Uint8Array | undefined;
   readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
 };
 
@@ -83,10 +85,6 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
   };
   const status: Cluster['status'] = (endpoint, timeoutMs) =>
     cluster.statusNow(endpoint, { timeoutMs, details: true });
-  const httpPort: Cluster['httpPort'] = async (endpoint, timeoutMs) => {
-    const node = new KvorumClient({ ...options, endpoints: [endpoint], timeoutMs }, deps);
-    return (await node.call(kvMethods.Identify, {}).finally(() => node.close())).httpPort;
-  };
   const backups = {
     source: options.backups?.source,
     run: backupCommand(options, options.backups ?? {}),
@@ -113,8 +111,9 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       groups: cluster.groups,
       listGroups: async (group) => await cluster.listGroupsAt(group),
       status,
-      httpPort,
+      httpPort: async (endpoint, timeoutMs) => await cluster.httpPort(endpoint, timeoutMs),
       caFile: options.caFile,
+      ca: options.tls?.ca,
       backups,
     }),
     close: () => {

@@ -1,5 +1,6 @@
 /**
- *   GET /api/connect   -> Addresses
+ *   GET /api/connect             -> Addresses
+ *   GET /api/connect/kvorum.js   -> the file that `kvorum connect` writes
  */
 
 /** The HTTP ports of the nodes that respond, as origins such as `https://kv1.example:4512`. */
@@ -10,4 +11,8 @@ export type Addresses = {
   readonly groups: readonly { readonly name: string; readonly origins: readonly string[] }[];
   /** The file of the CA that the console was told to trust, if the nodes use TLS. */
   readonly caFile: string | null;
+  /** The end of `DENO_KV_DEFAULT_PATH`, from its `#`. It also names the members that do not respond. */
+  readonly fragment: string;
+  /** Whether `fragment` lacks the CA of `caFile`. */
+  readonly isCaMissing: boolean;
 };
