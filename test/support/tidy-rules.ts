@@ -516,8 +516,9 @@ const bannedInCore = /\basync\b|\bawait\b|\bPromise\b/;
 
 export function bannedText(tree: Tree): readonly string[] {
   return [...tree].flatMap(([path, text]) => {
-    // The script writes a suppression into the declarations for CommonJS.
-    if (path === 'package-lock.json' || path === 'scripts/build-commonjs.mjs') return [];
+    // The scripts write a suppression into the declarations for CommonJS, and into kvorum.js.
+    if (path === 'package-lock.json' || /^scripts\/build-(?:commonjs|client)\.mjs$/.test(path))
+      return [];
     const core = path.startsWith('raft/core/') && path.endsWith('.ts');
     const found = bannedEverywhere.filter(([pattern]) => pattern.test(text));
     if (core && bannedInCore.test(stripComments(text)))
