@@ -6,13 +6,12 @@ import { oldestClusterVersion } from '../../api/model/index.ts';
 import { shellWord } from '../../base/format.ts';
 import { defaultPorts as ports, hostDirectory as config } from '../config/settings.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { growFunctions } from './grow-script.ts';
+import { growFunctions, startSecondsMax } from './grow-script.ts';
 import { clusterFiles, hostProgram, memberFile } from './host-program.ts';
 import type { NodeHost } from './hosts.ts';
 import { restoreFunctions } from './restore-script.ts';
 import { endpointOf } from './templates.ts';
 
-const startSecondsMax = 120;
 /** How long an upgrade waits for a node that makes no progress. */
 const upgradeSecondsMax = 600;
 /** Some firewalls refuse a client that opens SSH connections more often. */

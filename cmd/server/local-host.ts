@@ -21,6 +21,11 @@ export function setupError(message: string): CommandError {
   return new CommandError(message, { exitCode: exitCodes.otherError, code: 'SETUP_FAILED' });
 }
 
+/** Returns the message of a command that has failed. */
+export function messageOf(errors: string): string {
+  return errors.trim().replace(/^error: /m, '');
+}
+
 export class LocalHost {
   readonly #io: CommandIo;
   /** The unpacked archive that this command runs from. */
@@ -74,6 +79,13 @@ export class LocalHost {
   /** Runs a command of this release. With sudo, such a command finds the node by itself. */
   async kvorum(args: readonly string[], variables: Variables = {}): Promise<Outcome> {
     return await this.#run(join(this.#root, 'bin/kvorum'), args, { variables });
+  }
+
+  /** As `kvorum`, but returns the output, or throws with `failure` and the command's message. */
+  async require(args: readonly string[], failure: string): Promise<string> {
+    const { code, out, errors } = await this.kvorum(args);
+    if (code !== exitCodes.done) throw setupError(`${failure}: ${messageOf(errors)}`);
+    return out;
   }
 
   async #withTar(

@@ -3,8 +3,9 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { fileTokenLabels, idOfSharedToken } from '../../storage/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
-import { generateToken, type RandomBytes } from '../access-token.ts';
+import { generateToken, hashToken, readTokenFile, type RandomBytes } from '../access-token.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { UsageError } from '../common/errors.ts';
 import { defaultPorts, hostDirectory } from '../config/settings.ts';
@@ -14,7 +15,7 @@ import { SetupDirectory } from '../init/setup-directory.ts';
 import { releaseName, serverConfig, serverNode, systemdUnit } from '../init/templates.ts';
 import { readTextFile } from '../input/text.ts';
 import { nodeVariablesOf, updateEnvironment, type EnvironmentOptions } from './environment.ts';
-import { LocalHost, setupError } from './local-host.ts';
+import { LocalHost, messageOf, setupError } from './local-host.ts';
 
 export type ServerDeps = { readonly io: CommandIo; readonly randomBytes: RandomBytes };
 
@@ -75,7 +76,10 @@ export async function setUpServer(options: ServerOptions, deps: ServerDeps): Pro
   await host.step('start', [folder]);
   const { backup } = await awaitNode(host);
   const backupLine = await setBackup(host, { target, backup, keys: options.encryptTo ?? [] });
-  if (source !== undefined) await host.step('after-restore');
+  if (source !== undefined) {
+    await revokeOldAdminTokens(host, io);
+    await host.step('after-restore');
+  }
 
   await say(`The node runs ${releaseName()} on 127.0.0.1:${defaultPorts.http}. ${backupLine}`);
   if (!/^KVORUM_(?:ALERT|PING)_URL=/m.test(environment))
@@ -139,7 +143,6 @@ async function holdsBackup(
 
 const isFile = (location: string): boolean =>
   statSync(location, { throwIfNoEntry: false })?.isFile() === true;
-const messageOf = (errors: string): string => errors.trim().replace(/^error: /m, '');
 
 function filesOf(
   environment: string,
@@ -186,8 +189,26 @@ async function restore(
   if (isFile(source)) await host.step('receive', [], createReadStream(source));
   const from = isFile(source) ? receivedBackup : source;
   await say(
-    await host.step('restore', [folder, ...flags, from], Readable.from(identities.join('\n'))),
+    await host.step(
+      'restore',
+      [folder, '--quiet', ...flags, from],
+      Readable.from(identities.join('\n')),
+    ),
   );
+}
+
+/** The lost host's disk may be in other hands. */
+async function revokeOldAdminTokens(host: LocalHost, io: CommandIo): Promise<void> {
+  const failure = 'the data is restored, but the old admin token is not revoked';
+  type Token = { readonly id: string; readonly label: string };
+  // oxlint-disable-next-line typescript/no-unsafe-assignment -- the output of this same release
+  const tokens: readonly Token[] = JSON.parse(
+    await host.require(['token', 'list', '--json'], failure),
+  );
+  const own = idOfSharedToken(hashToken(await readTokenFile(`${hostDirectory}/admin-token`, io)));
+  for (const { id, label } of tokens)
+    if (label === fileTokenLabels.admin && id !== own)
+      await host.require(['token', 'revoke', id], failure);
 }
 
 async function restartIfChanged(
@@ -238,11 +259,8 @@ async function setBackup(
   plan: { target: string | false | undefined; backup: Backup; keys: readonly string[] },
 ): Promise<string> {
   const { target, backup, keys } = plan;
-  const change = async (...args: readonly string[]): Promise<void> => {
-    const { code, errors } = await host.kvorum(['backup', ...args]);
-    if (code !== exitCodes.done)
-      throw setupError(`the node runs, but its backup was not changed: ${messageOf(errors)}`);
-  };
+  const change = (...args: readonly string[]): Promise<string> =>
+    host.require(['backup', ...args], 'the node runs, but its backup was not changed');
   if (target === false && backup !== null) await change('stop');
   if (target && (target !== backup?.target || keys.length > 0))
     await change('start', target, ...keys.map((key) => `--encrypt-to=${key}`));

@@ -1,4 +1,4 @@
-/** A reader of docs/guide/migrate.md, with examples/guestbook as their program and the package installed beside it. */
+/** A reader of docs/guide/migrate.md, with examples/guestbook as their program. */
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
@@ -37,11 +37,17 @@ export class GuideReader {
     fs.cpSync(join(root, 'examples/guestbook'), this.directory, { recursive: true });
     this.write('package.json', '{ "type": "module" }');
     fs.mkdirSync(join(this.directory, 'node_modules'));
-    fs.symlinkSync(root, join(this.directory, 'node_modules/kvorum'));
     for (const name of ['hono', '@hono'])
       fs.symlinkSync(join(root, 'node_modules', name), join(this.directory, 'node_modules', name));
-    const commands = { kvorum: `node '${program}'`, deno: denoPath, bun: findBun() };
-    this.write('bin/npm', `#!/bin/sh\necho '${this.directory}/node_modules'\n`, 0o700);
+    const commands = {
+      kvorum: `node '${program}'`,
+      deno: denoPath,
+      bun: findBun(),
+      npx: '',
+      sudo: '',
+    };
+    for (const name of ['deno', 'node'])
+      this.write(`main-${name}.mjs`, `import './kvorum.js';\nimport './${name}.mjs';\n`);
     for (const [name, start] of Object.entries(commands))
       this.write(`bin/${name}`, `#!/bin/sh\nexec ${start} "$@"\n`, 0o700);
   }
@@ -57,9 +63,13 @@ export class GuideReader {
   take(anchor: string, values: Variables = {}): string[] {
     const block = this.#blocks.get(anchor)?.shift();
     if (block === undefined) throw new Error(`the section ${anchor} has no further block`);
-    return block.map((line) =>
-      Object.entries(values).reduce((text, pair) => text.replaceAll(...pair), line),
-    );
+    return replaceAll(block, values);
+  }
+
+  /** The same for the block that a section runs on the server. test/hosts/server.test.ts runs all of these. */
+  readForServer(anchor: string, values: Variables = {}): string[] {
+    const [block = ''] = findBlocks(readSections(page).get(`${page}#${anchor}`) ?? '', 'sh hosts');
+    return replaceAll(toLines(block), values);
   }
 
   get linesLeft(): string[] {
@@ -89,11 +99,11 @@ export class GuideReader {
     return started;
   }
 
-  /** Starts the guestbook in place of the page's `app.ts`. */
+  /** Starts the guestbook in place of the page's `main.ts`. */
   async startApp(lines: readonly string[], variables: Variables = {}): Promise<Instance> {
     const [port] = await freePorts(1);
     const own = lines.map((line) =>
-      line.replace(/app\.ts$/, line.includes('deno run') ? 'deno.mjs' : 'node.mjs'),
+      line.replace(/main\.ts$/, line.includes('deno run') ? 'main-deno.mjs' : 'main-node.mjs'),
     );
     const started = await this.start(own, /Listening on/, { ...variables, PORT: String(port) });
     return Object.assign(started, { url: `http://127.0.0.1:${port}` });
@@ -114,6 +124,12 @@ export class GuideReader {
     const quiet = { ...bunEnv, DENO_NO_UPDATE_CHECK: '1', NO_COLOR: '1' };
     return { cwd: this.directory, env: { PATH, HOME: this.directory, ...quiet, ...variables } };
   }
+}
+
+function replaceAll(lines: readonly string[], values: Variables): string[] {
+  return lines.map((line) =>
+    Object.entries(values).reduce((text, pair) => text.replaceAll(...pair), line),
+  );
 }
 
 function argsOf(lines: readonly string[]): string[] {

@@ -24,24 +24,28 @@ type Schedule = { name: string; topic: string; skipIfQueued: boolean; orderingKe
 vi.setConfig({ testTimeout: 600_000 });
 
 const printedUrl = 'https://api.deno.com/v2/databases/DATABASE_ID/connect';
-const production = '4-switch-in-production';
 /** Deno without Kvorum. */
-const plainDeno = ['deno run -A --unstable-kv --unstable-cron app.ts'];
+const plainDeno = ['deno run -A --unstable-kv --unstable-cron deno.mjs'];
 /** The stand-in's certificate is not a public one. */
 const trust = { NODE_EXTRA_CA_CERTS: certificateFile };
-const admin = ['. kvorum-cluster/env.sh'];
+const inShop = 'kvorum() { command kvorum --db shop "$@"; }';
+const admin = ['. kvorum-cluster/env.sh', inShop];
 
 const reader = new GuideReader();
 const [nodeLine = '', bunLine = ''] = reader.take('in-nodejs-or-bun');
-const rehearsals = { Deno: reader.take('in-deno'), 'Node.js': [nodeLine], Bun: [bunLine] };
+const [startUp, connectAndImport, denoLines] = [0, 1, 2].map(() =>
+  reader.take('rehearse', { '../shop': '.' }),
+);
+const rehearsals = { Deno: denoLines, 'Node.js': [nodeLine], Bun: [bunLine] };
 
 let hosted: HostedService, reports: Reports;
 const visitors = new Visitors();
 let old: Instance, up: Started, cluster: TestCluster | undefined;
 /** From before the move. */
 let cookie: string;
-/** The shell's lines for the cluster of the rehearsal, and for an instance in production. */
-let local: string[], startLines: string[];
+/** The shell's lines for the cluster of the rehearsal. */
+let local: string[];
+const startLines = [nodeLine];
 const instances: Instance[] = [];
 
 beforeAll(async () => {
@@ -123,10 +127,10 @@ test('the guestbook runs in Deno on the hosted service, without its queue', asyn
 test('the data is saved, and imported for a rehearsal', async () => {
   await reader.run(reader.take('first-save-your-data', { [printedUrl]: hosted.url }), trust);
   const basePort = await freeBasePort();
-  const upLines = reader.take('1-start-a-cluster', { ' up': ` up --base-port ${basePort}` });
-  up = await reader.start(upLines, /kvorum\.env/);
-  local = [`export KVORUM_ENDPOINT=${endpointsAt(basePort)}`];
-  expect(await reader.run([...local, ...reader.take('2-import-the-data')])).toContain('watched');
+  expect(startUp).toEqual(['npm start']);
+  up = await reader.start([`kvorum up --base-port ${basePort}`], /kvorum\.env/);
+  local = [`export KVORUM_ENDPOINT=${endpointsAt(basePort)}`, inShop];
+  expect(await reader.run([...local, ...connectAndImport])).toContain('watched');
 });
 
 test.each(Object.entries(rehearsals))(
@@ -160,7 +164,15 @@ test('the switch under load loses no acknowledged note', async () => {
   const cookies = await Promise.all(['grace', 'alan'].map((name) => signIn(old.url, name)));
   visitors.start(old.url, [cookie, ...cookies]);
 
-  const first = reader.take(production, { [printedUrl]: hosted.url });
+  const connect = reader.readForServer('2-install-kvorum-and-connect-the-program', {
+    'connect shop': 'connect .',
+  });
+  await reader.run([...admin, ...connect.slice(-1)]);
+  const lastPass = [
+    ...admin,
+    ...reader.readForServer('3-import-the-data', { [printedUrl]: hosted.url }),
+  ];
+  const first = lastPass.slice(0, -1);
   for (const _ of ['first pass', 'catch up']) {
     await visitors.waitForMore(20);
     await reader.run(first, trust);
@@ -174,19 +186,9 @@ test('the switch under load loses no acknowledged note', async () => {
   expect(missing).toBeGreaterThan(0);
   expect(missing).toBeLessThan(visitors.acknowledged.length);
 
-  const output = await reader.run([...first.slice(0, -1), ...reader.take(production)], trust);
+  await reader.run(lastPass, trust);
   expect(visitors.missingFrom(await importedNotes())).toEqual([]);
 
-  const addresses = cluster.nodes.flatMap(({ endpoint, httpUrl }, at) => [
-    [`node${at + 1}.example:4512`, new URL(httpUrl).host],
-    [`node${at + 1}.example:4513`, endpoint],
-  ]);
-  const token = output.trim().split('\n').at(-1);
-  const variables = reader.take(production, {
-    ...Object.fromEntries(addresses),
-    'YOUR-TOKEN': token,
-  });
-  startLines = [...variables, nodeLine.replace(/ --env-file=\S+/, '')];
   // The instances connect to their first endpoint. The leader's death is hardest if that node leads.
   await reader.run([...admin, 'kvorum cluster transfer-leader n1']);
   for (const name of ['a', 'b', 'c']) instances.push(await startInstance(startLines, name));
