@@ -172,10 +172,23 @@ test('a client needs a token, TLS and the CA', async () => {
   });
 });
 
+test('a connected program needs only its two variables and its first line', async () => {
+  await hosts.must(`mkdir shop; { echo "import './kvorum.js';"; cat app.ts; } > shop/main.ts`);
+  const [block] = blocks.filter(({ heading }) => heading === 'Connect a program');
+  followed.add(block);
+  const script = block.script.replace(
+    'deno run',
+    'env -i PATH=$PATH HOME=$HOME NO_COLOR=1 deno run',
+  );
+  expect(lastLine(await hosts.must(script))).toBe(String(writes));
+  const timers = 'systemctl is-active kvorum-doctor.timer kvorum-verify.timer';
+  expect(await hosts.must(timers, 'node2')).toBe('active\nactive\n');
+});
+
 test('an unmodified Deno program uses the cluster, and peer traffic shows no key or value', async () => {
-  await follow('Connect a program', 0);
+  await follow('Add a load balancer', 0);
   const captured = await capture(4514, async () => {
-    expect(lastLine(await follow('Connect a program', 1))).toBe(String(++appRuns * writes));
+    expect(lastLine(await follow('Add a load balancer', 1))).toBe(String(++appRuns * writes));
   });
   expect(captured).toEqual({ hasTraffic: true, key: false, value: false });
 });
