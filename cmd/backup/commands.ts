@@ -57,6 +57,7 @@ function verifyCommand(run: RunBackup): Command {
   return inspectCommand(run, 'verify')
     .description('check every byte of a backup, and that continuous backup keeps up')
     .option('--replay', 'also restore it into TMPDIR, and compare the state hashes')
+    .option('--nightly', "on a node's host: restore only the newest point, and tell doctor")
     .option('--fail-on-gap', 'has no effect: a gap always fails the check');
 }
 
@@ -65,6 +66,11 @@ function inspectCommand(run: RunBackup, name: 'list' | 'verify'): Command {
     .addArgument(sourceArgument())
     .addOption(identityOption())
     .action(async (source: string | undefined, raw: InspectOptions, command: Command) => {
+      if (raw.nightly === true) {
+        const { verifyNightly } = await import('./nightly.ts');
+        await run(command, async (context) => await verifyNightly(context, source, raw));
+        return;
+      }
       const { inspectBackup, list, verify } = await import('./inspect.ts');
       const inspect = name === 'list' ? list : verify;
       await run(command, async (context) => await inspectBackup(context, source, raw, inspect));

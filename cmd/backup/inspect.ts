@@ -36,6 +36,7 @@ const problemsShownMax = 20;
 export type InspectOptions = {
   readonly identity?: readonly string[];
   readonly replay?: boolean;
+  readonly nightly?: boolean;
 };
 
 type Inspect = (

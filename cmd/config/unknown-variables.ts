@@ -9,12 +9,15 @@ const prefix = 'KVORUM_';
 /** What a user may set for a node, a command or a client. */
 const settable = [
   ...nodeSettings.map(({ name }) => name.toUpperCase().replaceAll('-', '_')),
+  'ALERT_URL',
+  'BACKUP_IDENTITY_FILE',
   'CONFIG',
   'CONSOLE_SECRET',
   'CRON_ONCE',
   'CRON_PREFIX',
   'ENDPOINT',
   'MONOTONIC',
+  'PING_URL',
   'QUEUE_LEASE_MS',
   'SOURCE_TOKEN',
   'TLS_CA',
@@ -31,6 +34,8 @@ const known: ReadonlySet<string> = new Set([
   'UP_ROUTES',
   'CHAOS_SETUP',
   'IMAGE',
+  // Tests move the result of the nightly restore with this.
+  'VERIFY_DIRECTORY',
 ]);
 
 /** What Kubernetes adds for a service named `kvorum` or `kvorum-*`, and Docker for such a link. */
