@@ -12,7 +12,7 @@ export default {
   async fetch(request) {
     if (request.method === 'POST') {
       const id = crypto.randomUUID();
-      await kv.atomic().set(['notes', id], 'a-private-note'.repeat(100)).enqueue(id).commit();
+      await kv.atomic().set(['notes', id], ['a', 'private', 'note'].join('-').repeat(100)).enqueue(id).commit();
       return new Response(id + '\\n');
     }
     const ticks = Number((await kv.get(['ticks'])).value?.value ?? 0);
