@@ -55,7 +55,7 @@ async function startBackup(folder: string, ...options: readonly string[]) {
   const backup = async () => JSON.parse((await runKvorum(['status', '--json'], env)).stdout).backup;
   await runKvorum(['backup', 'start', `${inside(folder)}/`, ...options], env);
   await expect.poll(async () => (await backup())?.lastFull).toBeTruthy();
-  await runKvorum(['kv', 'set', 'private-key', 'private-value'], env);
+  await runKvorum(['kv', 'set', 'a', '1'], env);
   const isAfterFull = ({ restorable, lastFull }) => restorable.index > lastFull.index;
   await expect.poll(async () => isAfterFull(await backup())).toBe(true);
 }
