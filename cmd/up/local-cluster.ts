@@ -1,4 +1,5 @@
 /** One run of `kvorum up`: starts the nodes, prints the first screen, and serves the keys and the console until it is stopped. */
+import { dirname } from 'node:path';
 import type { Placement } from '../../base/region.ts';
 import { pause } from '../../base/clock.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -6,7 +7,7 @@ import { nodesAreUp } from '../../base/pinned-messages.ts';
 import type { ClusterClient, KvorumClientOptions } from '../../client/core/index.ts';
 import { viewCluster } from '../../tools/doctor/index.ts';
 import type { ClusterView } from '../../tools/doctor/index.ts';
-import { findArchiveLauncher } from '../../tools/launcher/index.ts';
+import { buildRoot, findArchiveLauncher } from '../../tools/launcher/index.ts';
 import type { NodePlan } from '../../tools/launcher/index.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import type { OpenClient } from '../common/context.ts';
@@ -24,6 +25,7 @@ import { LoadDisplay } from './load-display.ts';
 import { followLogs } from './log-follower.ts';
 import { readLogTail } from './node-logs.ts';
 import { settlePlacement } from './placement.ts';
+import { findOwnCommand } from './own-command.ts';
 import { Printer } from './printer.ts';
 import { describeRegions, regionsOf } from './region-screen.ts';
 import type { LoadClient } from './sample-load.ts';
@@ -215,13 +217,16 @@ export class LocalCluster {
     const consoleLine = await this.#announceConsole();
     this.#printer.print(
       welcome({
-        launcher: findArchiveLauncher(),
+        command: findOwnCommand({
+          launcher: findArchiveLauncher(),
+          root: dirname(buildRoot),
+          cwd: process.cwd(),
+          path: io.environment['PATH'],
+        }),
         plans: this.#groups.flat(),
         upCount: views.reduce((count, each) => count + this.#countResponding(each), 0),
         leader: view.leader?.name ?? '',
         directory: this.#options.directory,
-        // Output that is not a terminal may end up in a log, so it gets no secret.
-        token: io.stdoutIsTerminal ? this.#options.token : undefined,
         tookMs: clock.monotonic() - startedAt,
         hasKeys: io.stdinIsTerminal,
         hasLinks: hasGroups || plans.length > 1,

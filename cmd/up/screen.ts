@@ -1,17 +1,15 @@
 /** The texts that `up` prints. Pure. */
-import { shellWord } from '../../base/format.ts';
 import { typedWord } from '../../base/typed-word.ts';
 import { assertNever } from '../../base/invariant.ts';
 import { describeNodesUp } from '../../base/pinned-messages.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { defaultEndpoints } from '../common/global-options.ts';
-import { tokenPathIn } from './plan.ts';
 import { describeRegionKeys, regionsOf } from './region-screen.ts';
 import { recentMs } from './load-stats.ts';
 import type { LoadSummary, WorstWaits } from './load-stats.ts';
 import type { NodePlan, ProcessExit } from '../../tools/launcher/index.ts';
 import type { SupervisorEvent } from './supervisor.ts';
-import { bypassProxy, describeBypass, endpointsOf, envPathIn, nodeToTry } from './variables.ts';
+import { describeBypass, endpointsOf, envPathIn, nodeToTry } from './variables.ts';
 import type { Environment } from './variables.ts';
 
 const keys = {
@@ -47,15 +45,13 @@ function tryGroupCommands({ region }: NodePlan): readonly string[] {
 
 /** Formats the banner for a cluster that has a leader. */
 export function welcome(cluster: {
-  /** The path of the archive's command, if this is the archive. It replaces `npx kvorum`. */
-  readonly launcher?: string | undefined;
+  /** From `findOwnCommand`. It replaces `npx kvorum`. */
+  readonly command?: string;
   readonly plans: readonly NodePlan[];
   /** How many nodes respond. */
   readonly upCount: number;
   readonly leader: string;
   readonly directory: string;
-  /** The default database's token. Undefined if secrets must not be printed; its file is named instead. */
-  readonly token: string | undefined;
   readonly tookMs: number;
   readonly hasKeys: boolean;
   /** Whether the leader can be partitioned. */
@@ -70,14 +66,15 @@ export function welcome(cluster: {
   /** Default: this one. */
   readonly platform?: string;
 }): string {
-  const command = cluster.launcher === undefined ? 'npx kvorum' : shellWord(cluster.launcher);
-  const { plans, upCount, leader, directory, token, platform = process.platform } = cluster;
+  const { command = 'npx kvorum' } = cluster;
+  const { plans, upCount, leader, directory, platform = process.platform } = cluster;
   const second = plans.find(({ group }) => group === 'g2');
   const endpoints = endpointsOf(plans);
   const isDefault = endpoints === defaultEndpoints;
   // The shells of Windows share no way to set a variable, so its commands get flags.
   const hasExport = platform !== 'win32';
-  const flag = hasExport || isDefault ? '' : ` --endpoint ${typedWord(endpoints, platform)}`;
+  const endpointFlag = isDefault ? '' : ` --endpoint ${typedWord(endpoints, platform)}`;
+  const flag = hasExport ? '' : endpointFlag;
   const suggest = (line: string): string =>
     `    ${line.replace(/^npx kvorum(.*)/, (_, rest: string) => command + rest + flag)}`;
   const envPath = hasExport ? envPathIn(directory) : envPathIn(directory).replaceAll('\\', '/');
@@ -86,24 +83,18 @@ export function welcome(cluster: {
   const headline = upCount === plans.length ? `✔ ${nodesUp}` : `only ${upCount} of ${nodesUp}`;
   const regions = regionsOf(plans);
   const tried = nodeToTry(plans);
-  const variables = [
-    `DENO_KV_DEFAULT_PATH=${tried?.httpUrl}`,
-    `DENO_KV_ACCESS_TOKEN=${token === undefined ? `$(cat ${quoteForShell(tokenPathIn(directory))})` : shellWord(token)}`,
-    ...(isDefault ? [] : [`KVORUM_ENDPOINT=${endpoints}`]),
-    ...Object.entries(bypassProxy(cluster.environment ?? {})).map(
-      ([name, value]) => `${name}=${shellWord(value)}`,
-    ),
-  ];
   const seconds = (cluster.tookMs / 1000).toFixed(1);
   return [
     `${headline} in ${seconds} s   leader ${leader}   data in ${directory}`,
     ...(cluster.regionLines ?? [`  gRPC  ${endpoints}`]),
     ...(cluster.groupLines ?? []),
     `  logs  ${second === undefined ? plans.map(({ logPath }) => logPath).join(' ') : `${directory}/n*/log`}`,
+    `  app   ${command} connect DIRECTORY --db NAME${endpointFlag}`,
     `  env   give deno or node ${envFlag}`,
     ...describeBypass(cluster.environment ?? {}),
     `  try this in another terminal${tried?.region === undefined ? '' : `, as a program in ${tried.region}`}:`,
-    ...(hasExport ? variables.map((variable) => `    export ${variable}`) : []),
+    // Deno's variables are not exported: in a shell, they would win over the .env that `connect` writes.
+    ...(hasExport && !isDefault ? [`    export KVORUM_ENDPOINT=${endpoints}`] : []),
     ...(regions.length === 0 ? tryCommands : tryRegionCommands(envFlag)).map(suggest),
     ...(second === undefined ? [] : tryGroupCommands(second)).map(suggest),
     ...(cluster.consoleLine === undefined ? [] : [cluster.consoleLine]),
@@ -124,11 +115,6 @@ export function describeConsole(
 ): string {
   const shown = linkPath === undefined ? loginUrl : `${url}   sign in with the link in ${linkPath}`;
   return `  console  ${shown}`;
-}
-
-/** Quotes a path as one POSIX shell word that cannot be taken for an option. */
-function quoteForShell(path: string): string {
-  return shellWord(path.startsWith('-') ? `./${path}` : path);
 }
 
 export type LeaderFault = 'kill' | 'pause' | 'cut off';

@@ -17,7 +17,6 @@ const shown = {
   upCount: 3,
   leader: 'n2',
   directory: './kvorum-data',
-  token: 'a-token-of-this-cluster',
   tookMs: 1_440,
   hasKeys: true,
   hasLinks: false,
@@ -29,10 +28,9 @@ test('the first screen says what runs where, and what to try', () => {
     `✔ 3 nodes up in 1.4 s   leader n2   data in ./kvorum-data
   gRPC  127.0.0.1:4513,127.0.0.1:4523,127.0.0.1:4533
   logs  kvorum-data/n1/log kvorum-data/n2/log kvorum-data/n3/log
+  app   npx kvorum connect DIRECTORY --db NAME
   env   give deno or node --env-file=kvorum-data/kvorum.env
   try this in another terminal:
-    export DENO_KV_DEFAULT_PATH=http://127.0.0.1:4512
-    export DENO_KV_ACCESS_TOKEN=a-token-of-this-cluster
     npx kvorum kv set users/ada "{'name':'Ada'}"
     npx kvorum kv get users/ada
     npx kvorum status
@@ -53,15 +51,10 @@ test('non-default ports come with the variable that commands need', () => {
   expect(text).toMatch(/ {2}stop it with SIGTERM or Ctrl-C$/);
 });
 
-test.each([
-  ['./kvorum-data', '$(cat kvorum-data/token)'],
-  ['/srv/the data', `$(cat '/srv/the data/token')`],
-  ["/srv/it's", String.raw`$(cat '/srv/it'\''s/token')`],
-  ['-data', '$(cat ./-data/token)'],
-])('without a terminal, the token file in %s is shown instead of the token', (directory, value) => {
-  const text = welcome({ ...shown, directory, token: undefined, plans: plansFrom(4512) });
-  expect(text).toContain(`    export DENO_KV_ACCESS_TOKEN=${value}\n`);
-  expect(text).not.toContain(shown.token);
+test('every suggestion has the command that runs this build', () => {
+  const text = welcome({ ...shown, command: '/opt/kvorum/bin/kvorum', plans: plansFrom(4512) });
+  expect(text).toContain('  app   /opt/kvorum/bin/kvorum connect ');
+  expect(text).not.toContain('npx');
 });
 
 test('on Windows, the suggestions have flags instead of variables', () => {
@@ -71,6 +64,7 @@ test('on Windows, the suggestions have flags instead of variables', () => {
       .split('\n')
       .slice(3),
   ).toEqual([
+    '  app   npx kvorum connect DIRECTORY --db NAME --endpoint "127.0.0.1:20001,127.0.0.1:20011"',
     '  env   give deno or node "--env-file=my data/kvorum.env"',
     '  try this in another terminal:',
     `    npx kvorum kv set users/ada "{'name':'Ada'}" --endpoint "127.0.0.1:20001,127.0.0.1:20011"`,
@@ -80,11 +74,8 @@ test('on Windows, the suggestions have flags instead of variables', () => {
   ]);
 });
 
-test('a token is quoted, and a proxy is bypassed', () => {
+test('a NO_PROXY that wins over the file is named', () => {
   const environment = { HTTP_PROXY: 'http://127.0.0.1:3128', NO_PROXY: '*.example' };
-  expect(welcome({ ...shown, token: 'a;b$c', environment, plans: plansFrom(4512) })).toContain(
-    "    export DENO_KV_ACCESS_TOKEN='a;b$c'\n    export NO_PROXY='*.example,127.0.0.1'\n",
-  );
   expect(welcome({ ...shown, environment, platform: 'win32', plans: plansFrom(4512) })).toContain(
     'add 127.0.0.1 to NO_PROXY',
   );

@@ -403,14 +403,15 @@ test('a second up on the same ports is refused', async () => {
   await code;
 });
 
-test('the first token is stored readable only by its owner, and shown again at the next start', async () => {
+test('the first token is stored readable only by its owner, and used again at the next start', async () => {
   const token = Buffer.alloc(32, 7).toString('base64url');
   const path = join(directory, 'data', 'token');
   for (const chance of [7, 8]) {
     const run = terminal();
     run.chance = chance;
     const ended = run.start({ callerToken: 'admin-token' });
-    await run.sees(`export DENO_KV_ACCESS_TOKEN=${token}\n`);
+    await run.sees('try this');
+    expect(readFileSync(join(directory, 'data', 'kvorum.env'), 'utf8')).toContain(token);
     run.press('q');
     expect(await ended).toBe(exitCodes.done);
     expect(run.callerTokens).toEqual(['admin-token']);
@@ -425,7 +426,7 @@ test.each([false, true])(
     const run = new Run();
     run.io.stdinIsTerminal = stdinIsTerminal;
     const ended = run.start({ token: 'correct-horse-battery' });
-    await run.sees(`export DENO_KV_ACCESS_TOKEN=$(cat ${join(directory, 'data', 'token')})\n`);
+    await run.sees('try this');
     run.io.interrupt();
     await ended;
     expect(run.io.stdout + run.io.stderr).not.toContain('correct-horse');
@@ -435,7 +436,7 @@ test.each([false, true])(
 test("the user's token replaces the stored one, and a short one is rejected without being echoed", async () => {
   const run = terminal();
   const ended = run.start({ token: 'correct-horse-battery' });
-  await run.sees('export DENO_KV_ACCESS_TOKEN=correct-horse-battery\n');
+  await run.sees('try this');
   run.press('q');
   await ended;
   expect(readFileSync(join(directory, 'data', 'token'), 'utf8')).toBe('correct-horse-battery\n');

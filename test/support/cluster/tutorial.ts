@@ -36,7 +36,7 @@ function stepsOf(text: string): readonly Step[] {
 /** Hides what differs from run to run. Any node may lead, so the rows of the nodes are sorted by role. */
 export function mask(output: string): string {
   return stripVTControlCharacters(output)
-    .replaceAll(/ +export KVORUM_ENDPOINT=.*\n| --endpoint ".*"/g, '') // printed only for other ports than the page's
+    .replaceAll(/ +export KVORUM_ENDPOINT=.*\n| --endpoint (?:".*"|\S+$)/gm, '') // printed only for other ports than the page's
     .replaceAll(/(?<=TOKEN=|secret=|^cluster |term |commit (?=\d))\S+/gm, '<id>')
     .replaceAll(/\b[\da-f]{20}\b/g, '<versionstamp>')
     .replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '<time>')
