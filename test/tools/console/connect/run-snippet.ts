@@ -27,6 +27,11 @@ export async function runSnippet(
     if (name === '.dev.vars') variable = text;
     writeFileSync(join(cwd, name), text);
   }
+  if (runtime === 'Deno') {
+    const link = page.getByRole('link', { name: 'Download kvorum.js' });
+    const [download] = await Promise.all([page.waitForEvent('download'), link.click()]);
+    await download.saveAs(join(cwd, download.suggestedFilename()));
+  }
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(root, join(cwd, 'node_modules/kvorum'));
   if (runtime === 'Worker') return await callWorker(cwd, variable, ca);

@@ -2,8 +2,8 @@
 import './connect.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
-import { useSession } from '../api/index.ts';
-import { Button, CopyButton, Dialog, Loaded, Notice } from '../components/index.ts';
+import { downloadUrl, useSession } from '../api/index.ts';
+import { Button, CopyButton, Dialog, Icon, Loaded, Notice } from '../components/index.ts';
 import { isNamedInUrl, urlsOf, useAddresses } from './addresses.ts';
 import type { Destination } from './addresses.ts';
 import { snippetsOf } from './snippets.ts';
@@ -70,7 +70,7 @@ export function Instructions({
   return (
     <Loaded query={useAddresses()}>
       {(addresses) => {
-        const { caFile } = addresses;
+        const { caFile, fragment, isCaMissing } = addresses;
         const urls = urlsOf(database, addresses);
         return (
           <>
@@ -81,10 +81,16 @@ export function Instructions({
             </p>
             {caFile !== null && (
               <Notice title="Private CA.">
-                A program on another machine needs a copy of {caFile}.
+                A program on another machine needs a copy of {caFile}
+                {isCaMissing ? '.' : ', unless it imports kvorum.js.'}
               </Notice>
             )}
-            <Snippets snippets={snippetsOf({ ...access, urls, caFile, version }, withPages)} />
+            <Snippets
+              snippets={snippetsOf(
+                { ...access, urls, caFile, fragment, isCaMissing, version },
+                withPages,
+              )}
+            />
           </>
         );
       }}
@@ -94,7 +100,7 @@ export function Instructions({
 
 function Snippets({ snippets }: { snippets: readonly Snippet[] }): ReactNode {
   const [chosen, setChosen] = useState(0);
-  const { blocks = {}, note } = snippets[chosen] ?? {};
+  const { blocks = {}, note, needsFile } = snippets[chosen] ?? {};
   return (
     <>
       <fieldset className="runtimes" aria-label="Runtime">
@@ -112,6 +118,14 @@ function Snippets({ snippets }: { snippets: readonly Snippet[] }): ReactNode {
       {Object.entries(blocks).map(([title, lines]) => (
         <Block key={title} title={title} text={lines.join('\n')} />
       ))}
+      {needsFile === true && (
+        <p>
+          <a className="button" href={downloadUrl('/connect/kvorum.js', {})} download>
+            <Icon name="download" size={14} />
+            Download kvorum.js
+          </a>
+        </p>
+      )}
       <p className="muted">{note}</p>
     </>
   );

@@ -14,6 +14,8 @@ export type Access = {
 type Settings = Access & {
   readonly urls: readonly string[];
   readonly caFile: string | null;
+  readonly fragment: string;
+  readonly isCaMissing: boolean;
   readonly version: string;
 };
 
@@ -22,6 +24,8 @@ export type Snippet = {
   /** The lines of each file or command, by its title. */
   readonly blocks: Readonly<Record<string, readonly string[]>>;
   readonly note: string;
+  /** Whether the program imports kvorum.js. */
+  readonly needsFile?: boolean;
 };
 
 const tokenVariable = 'DENO_KV_ACCESS_TOKEN';
@@ -36,19 +40,24 @@ export function snippetsOf(settings: Settings, withPages: boolean): readonly Sni
 }
 
 function deno(settings: Settings): Snippet {
-  const cert = settings.caFile === null ? '' : ` --cert ${quote(settings.caFile)}`;
+  const { urls, fragment, caFile, isCaMissing } = settings;
+  const cert = isCaMissing ? ` --cert ${quote(caFile ?? '')}` : '';
   return {
     runtime: 'Deno',
     blocks: {
       'main.ts': [
-        `const kv = await Deno.openKv("${settings.urls[0]}");`,
+        'import "./kvorum.js";',
+        '',
+        'const kv = await Deno.openKv();',
         ...calls(settings, 'console.log'),
         'kv.close();',
       ],
-      '.env': variables(settings),
-      Shell: [`deno run --env-file=.env${cert} --allow-net --allow-env --unstable-kv main.ts`],
+      // Without the quotes, Node.js would cut the value at its `#`.
+      '.env': [`DENO_KV_DEFAULT_PATH='${urls[0]}${fragment}'`, ...variables(settings)],
+      Shell: [`deno run --env-file=.env${cert} --allow-net --allow-env main.ts`],
     },
-    note: 'This needs no package. For queues, failover and exactly-once writes, add Kvorum’s preload (docs/guide/deno.md).',
+    note: 'Save kvorum.js beside the program, which then also runs in Node.js and Bun. The command “kvorum connect” writes that file and .env for you.',
+    needsFile: true,
   };
 }
 
