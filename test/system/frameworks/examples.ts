@@ -24,6 +24,7 @@ declare const { test, expect, vi: jest }: typeof import('vitest');
 declare module '*/board.js' {
   export const Board: (props: { kv: import('kvorum-web').Kv; board: string }) => import('react').ReactNode;
 }
+declare module '*/kvorum.js' {}
 declare module '*/auth.js' {
   export function useAuth(): { userId?: string | null; getToken(options?: { skipCache?: boolean }): Promise<string | null> };
 }
