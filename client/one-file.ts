@@ -26,6 +26,8 @@ declare const kvorumPreload: () => void;
 
 /** A development server evaluates the file again, and a Worker may import it too. */
 const installed = Symbol.for('kvorum.one-file');
+/** A program that spells out its URL needs no default, and the client then starts a thread of its own. */
+let hasOwnUrl = false;
 
 if (deno === undefined) {
   // Tests may have preloaded the package, which has `:memory:`.
@@ -59,7 +61,13 @@ function installInDeno(runtime: DenoRuntime): void {
   let entry: string | undefined;
   const source = (): Blob =>
     new Blob([`(${String(kvorumPreload)})();`], { type: 'text/javascript' });
-  importInWorkers(runtime, () => (entry ??= URL.createObjectURL(source())), requireDefault);
+  const checkWorker = (): void => {
+    // Only with the flag could a Worker that lacks this file open a local database.
+    if (adapt !== undefined && !hasOwnUrl) requireDefault();
+  };
+  importInWorkers(runtime, () => (entry ??= URL.createObjectURL(source())), checkWorker);
+  // Deno lets nobody replace the Worker of `node:worker_threads`.
+  process.on('worker', checkWorker);
 }
 
 function define(runtime: DenoRuntime, members: object): void {
@@ -93,8 +101,8 @@ function checking<F extends (...args: never[]) => unknown>(
 
 function checkPath(path: unknown): void {
   const name = path ?? requireDefault();
-  if (typeof name !== 'string' || denoUrlOf(name, processVariable) !== undefined) return;
-  if (looksLikeAddress(name))
+  if (denoUrlOf(name, processVariable) !== undefined) hasOwnUrl ||= name === path;
+  else if (typeof name === 'string' && looksLikeAddress(name))
     throw new TypeError(`not a URL like http://127.0.0.1:4512: ${splitFragment(name).url}`);
 }
 

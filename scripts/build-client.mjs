@@ -115,7 +115,7 @@ const selfContained = {
   },
 };
 
-/** Without imports, exports and `import.meta`, kvorum.js is both an ES module and CommonJS, as its project may need. */
+/** Without static imports, exports and `import.meta`, kvorum.js is both an ES module and CommonJS, as its project may need. */
 async function buildOneFile() {
   const { outputFiles, metafile } = await build({
     ...common,
@@ -142,6 +142,9 @@ ${notices && `\nIt includes:\n\n${notices}`}*/
 (function kvorumPreload() {
 'use strict';
 ${outputFiles[0].text}})();
+// This never runs. It makes Vite give this file its own chunk, or a shared chunk that awaits Deno.openKv would run first.
+// Vite may call the import ineffective. Keep the file's name.
+if (globalThis.kvorumNeverSet) import('./kvorum.js');
 `;
 }
 
