@@ -8,6 +8,9 @@ export const ageMagic = Buffer.from('age-encryption.org/');
 /** Input that may be read before the age header has ended. The library has no limit of its own. */
 export const headerBytesMax = 4 * 1024 * 1024;
 
+/** The library reads a few chunks beyond the header. Those must stay far below `headerBytesMax`. */
+const chunkBytesMax = 64 * 1024;
+
 export async function generateKey(): Promise<{
   readonly identity: string;
   readonly recipient: string;
@@ -67,7 +70,7 @@ export async function* decrypt(
   const { Decrypter } = await import('age-encryption');
   const decrypter = new Decrypter();
   for (const identity of identities) decrypter.addIdentity(identity);
-  const chunks = encrypted[Symbol.asyncIterator]();
+  const chunks = sliced(encrypted);
   let bytesLeft = headerBytesMax;
   let readFailure: unknown;
   const input = streamOf(async () => {
@@ -92,6 +95,14 @@ export async function* decrypt(
       `${name} is not encrypted to the given key, or its header is damaged`,
     );
   }
+}
+
+/** Leaves the source open. */
+async function* sliced(source: Bytes): AsyncGenerator<Uint8Array> {
+  const chunks = source[Symbol.asyncIterator]();
+  for (let next = await chunks.next(); next.done !== true; next = await chunks.next())
+    for (let start = 0; start < next.value.length; start += chunkBytesMax)
+      yield next.value.subarray(start, start + chunkBytesMax);
 }
 
 function streamOf(next: () => Promise<IteratorResult<Uint8Array>>): ReadableStream<Uint8Array> {

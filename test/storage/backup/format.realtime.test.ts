@@ -7,8 +7,13 @@ import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BackupError } from '../../../storage/backup/errors.ts';
-import { ByteReader } from '../../../storage/backup/format/byte-reader.ts';
-import { encrypt, generateKey } from '../../../storage/backup/format/encryption.ts';
+import { ByteReader, only } from '../../../storage/backup/format/byte-reader.ts';
+import {
+  decrypt,
+  encrypt,
+  generateKey,
+  headerBytesMax,
+} from '../../../storage/backup/format/encryption.ts';
 import {
   frameTypes,
   payloadBytesMax,
@@ -182,6 +187,12 @@ test('another file, a missing key and a wrong key are told apart', async () => {
 test('an endless age header is refused', async () => {
   const bytes = Buffer.concat([Buffer.from('age-encryption.org/v1\n'), Buffer.alloc(5e6, 'a')]);
   await expect(read(bytes, [identity])).rejects.toThrow('the header is too long');
+});
+
+test('a large file that arrives in one chunk is not taken for an endless header', async () => {
+  const plain = Buffer.alloc(headerBytesMax + 1, 'a');
+  const decrypted = await bytesOf(decrypt(only(await encrypted(plain)), [identity], 'segment'));
+  expect(plain.equals(decrypted)).toBe(true);
 });
 
 test('a failure of the source passes through encryption and decryption unchanged', async () => {
