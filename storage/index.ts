@@ -191,6 +191,7 @@ export {
   findSlotWithQueues,
   readAllMessages,
   readDeadLetters,
+  readLastDeathMs,
   readHeldMessages,
   readMessages,
   readSummaries,
@@ -212,6 +213,7 @@ export {
   versionOfChange,
 } from './kv/commands/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
+export { readFailedRunMs } from './kv/schedule/failed-runs.ts';
 export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
 export { emptyHold, isHeldBack, readHold, type Hold } from './kv/queue/hold-record.ts';
 export { encodeSchedule, readSchedules, type StoredSchedule } from './kv/queue/schedule-record.ts';

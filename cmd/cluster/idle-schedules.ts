@@ -2,6 +2,7 @@
 import { KvorumError } from '../../base/errors.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import {
+  bySeverity,
   checkHeldJobs,
   checkSchedules,
   type Diagnosis,
@@ -29,28 +30,30 @@ export async function findIdleSchedules(context: Context): Promise<Diagnosis> {
       unexamined.push({ what, reason: 'name one with --db' });
     }
     await mapConcurrently(names.slice(0, databasesMax), atOnceMax, async (name) => {
-      findings.push(...(await examineDatabase(context, name)));
-      const letters = await examineDeadLetters(context, name);
-      findings.push(...letters.findings);
-      unexamined.push(...letters.unexamined);
+      const found = await examineDatabase(context, name);
+      findings.push(...found.findings);
+      unexamined.push(...found.unexamined);
     });
   } catch (error) {
     if (!(error instanceof KvorumError)) throw error;
     unexamined.push({ what: 'some schedules and queues', reason: error.message });
   }
-  return { findings: findings.toSorted((a, b) => a.problem.localeCompare(b.problem)), unexamined };
+  return {
+    findings: findings.toSorted((a, b) => bySeverity(a, b) || a.problem.localeCompare(b.problem)),
+    unexamined,
+  };
 }
 
-async function examineDatabase(
-  { client, clock }: Context,
-  database: string,
-): Promise<readonly Finding[]> {
+async function examineDatabase(context: Context, database: string): Promise<Diagnosis> {
+  const { client, clock } = context;
   const own = client.forDatabase(database);
   const { queues } = own;
   const held = await readHeldJobs(own);
-  const schedules = (await queues.schedules()).filter(({ isHeldBack }) => isHeldBack !== true);
+  const all = await queues.schedules({ withFailures: true });
+  const schedules = all.filter(({ isHeldBack }) => isHeldBack !== true);
   const topics = [...new Set(schedules.map(({ topic }) => topic))];
   const pages = await mapConcurrently(topics, atOnceMax, (topic) => queues.statsPage({ topic }));
   const idle = checkSchedules({ database, schedules, queues: pages.flat() }, clock.wall());
-  return [...checkHeldJobs(database, held), ...idle];
+  const { findings, unexamined } = await examineDeadLetters(context, database, all);
+  return { findings: [...findings, ...checkHeldJobs(database, held), ...idle], unexamined };
 }

@@ -165,8 +165,8 @@ groups:
           severity: info
         annotations:
           summary: 'The queue "{{ $labels.topic }}" of {{ $labels.database }} has {{ $value }} dead letters.'
-          runbook: docs/operations/runbook.md#a-queue-backs-up
-          help: kvorum help a-queue-backs-up
+          runbook: docs/operations/runbook.md#a-job-has-failed
+          help: kvorum help a-job-has-failed
 
   - name: kvorum-nodes
     rules:

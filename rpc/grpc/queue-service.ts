@@ -25,6 +25,7 @@ import {
   Miss,
   readAllMessages,
   readDeadLetters,
+  readLastDeathMs,
   readHold,
   readMessages,
   readSummaries,
@@ -282,6 +283,10 @@ export class QueueService {
             deadLetterBytes: account?.bytes,
             droppedDeadLetters: account?.dropped,
             lastDroppedMs: account?.droppedAt,
+            ...(request.withFailures &&
+              deadLetters > 0 && {
+                lastDeadLetterMs: await readLastDeathMs(view, { slot, topic }),
+              }),
             ...(first !== undefined && { firstDueMs: decodeQueueKey(first.key).deadlineMs }),
             ...(first !== undefined && isHeldBack(first.key, hold) && { isHeldBack: true }),
           });

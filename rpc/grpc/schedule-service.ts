@@ -11,6 +11,7 @@ import {
   findScheduleProblem,
   findZoneProblem,
   parseTiming,
+  readFailedRunMs,
   readHold,
   readSchedules,
 } from '../../storage/index.ts';
@@ -79,17 +80,27 @@ export class ScheduleService {
   }
 
   async listSchedules(
-    { eventual }: wire.ListSchedulesRequest,
+    { eventual, withFailures }: wire.ListSchedulesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListSchedulesResponse> {
-    const [stored, hold] = await this.#deps.queues.read(
+    const schedules = await this.#deps.queues.read(
       access,
       deadline,
-      async (view, slot) => [await readSchedules(view, slot), await readHold(view, slot)] as const,
+      async (view, slot) => {
+        const hold = await readHold(view, slot);
+        const listed: wire.ISchedule[] = [];
+        for (const schedule of await readSchedules(view, slot)) {
+          const failure = withFailures && {
+            failedRunMs: await readFailedRunMs(view, slot, schedule),
+          };
+          listed.push({ ...toWireSchedule(schedule, hold), ...failure });
+        }
+        return listed;
+      },
       !eventual,
     );
-    return { schedules: stored.map((schedule) => toWireSchedule(schedule, hold)) };
+    return { schedules };
   }
 
   async #find(

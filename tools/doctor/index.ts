@@ -20,12 +20,13 @@ export {
 } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
 export { checkDeadLetters } from './checks/dead-letters.ts';
+export { checkFailedJobs } from './checks/failed-jobs.ts';
 export { checkGroups } from './checks/groups.ts';
 export { checkHeldJobs, describeHeldJobs, releaseCommandOf } from './checks/held-jobs.ts';
 export type { HeldJobs } from './checks/held-jobs.ts';
 export { checkSchedules } from './checks/schedules.ts';
 export { diagnoseGroups } from './diagnose-groups.ts';
-export { diagnose } from './diagnose.ts';
+export { bySeverity, diagnose } from './diagnose.ts';
 export {
   describeRoundTrip,
   findUnworkableTimeout,

@@ -18,7 +18,7 @@ import {
   queueSummaryKey,
 } from './queue-keys.ts';
 import type { QueueSummary, StoredDeadLetter } from './queue-records.ts';
-import { decodeDeadLetter, decodeQueueSummary } from './queue-records.ts';
+import { decodeDeadLetter, decodeQueueSummary, diedAtOf } from './queue-records.ts';
 import type { ReadView } from '../read/reader.ts';
 import type { RecordText } from '../model/record.ts';
 import { firstPageOf } from '../scan/range-scan.ts';
@@ -123,6 +123,17 @@ export async function readDeadLetters(
     ...decodeDeadLetter(record),
   }));
   return { ...found, items };
+}
+
+/** Returns the log time at which the newest of a queue's dead letters died. */
+export async function readLastDeathMs(
+  view: StoredView,
+  queue: QueueName,
+): Promise<number | undefined> {
+  const start = deadLettersPrefix(queue);
+  const scan = view.scanStored({ start, end: `${start}\u007F`, reverse: true });
+  const [last] = await firstPageOf(scan, { countMax: 1, bytesMax: 1 });
+  return last && diedAtOf(last.record);
 }
 
 async function read(

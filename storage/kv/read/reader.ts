@@ -54,6 +54,8 @@ type Detail = {
   readonly headsOnly?: boolean | undefined;
 };
 
+type StoredSpan = Span & Detail & { readonly reverse?: boolean };
+
 type ScanDetail = Pick<EngineRange, 'headsOnly' | 'omitsValue'>;
 
 /** A range of encoded keys in one database. */
@@ -97,7 +99,7 @@ export interface ReadView {
   /** Returns the key's entry. A key under an index's name may reject with `IndexNotReadyError`. */
   get(database: DatabaseNumber, key: Uint8Array): Promise<StoredEntry | undefined>;
   /** Scans the records in `span`, even expired and hidden ones, returning full storage keys. */
-  scanStored(span: Span & Detail): RangeScan;
+  scanStored(span: StoredSpan): RangeScan;
   indexesOf(database: DatabaseNumber): readonly IndexStatus[];
   /** Compares one page of an index with its entries. */
   verifyIndex(request: VerifyRequest): Promise<VerifiedPage>;
@@ -211,8 +213,8 @@ class OpenView implements StateView {
     return this.#source?.slots?.of(database) ?? firstSlotOf(database);
   }
 
-  scanStored({ start, end, headsOnly }: Span & Detail): RangeScan {
-    return this.#openScan({ ...wholeKeys, start, end, headsOnly });
+  scanStored({ start, end, headsOnly, reverse = false }: StoredSpan): RangeScan {
+    return this.#openScan({ ...wholeKeys, start, end, headsOnly, reverse });
   }
 
   indexesOf(database: DatabaseNumber): readonly IndexStatus[] {

@@ -28,24 +28,31 @@ export function checkDeadLetters(
     const ageMs = Math.max(0, nowMs - lastDroppedMs);
     const hasDropped = count > 0 && ageMs < reportedMs;
     if (!isFull && !hasDropped) return [];
-    const name = topic === '' ? 'the unnamed queue' : `the queue ${JSON.stringify(topic)}`;
     const facts = [
       isFull && `has used ${Math.round(100 * share)}% of its space for dead letters`,
       hasDropped &&
         `has dropped ${count} dead letter${count === 1 ? '' : 's'}, the last ${formatAge(ageMs)} ago`,
     ];
-    const option = topic === '' ? '' : ` --topic ${shellWord(topic)}`;
     return [
       {
         code: hasDropped ? 'DEAD_LETTERS_DROPPED' : 'DEAD_LETTERS_FULL',
         severity: isFull ? 'warning' : 'note',
         nodes: [],
-        problem: `${name} of the database ${database} ${facts.filter(Boolean).join(', and ')}`,
+        problem: `${describeQueue(topic)} of the database ${database} ${facts.filter(Boolean).join(', and ')}`,
         remedy:
           'A dead letter is dropped when it is too old, or when that space is full. Find out why the jobs fail, and then retry or purge the dead letters:',
-        command: `kvorum queue dlq list${option} --db ${database}`,
+        command: listCommandOf(database, topic),
         runbook: 'dead-letters-are-dropped',
       },
     ];
   });
+}
+
+export function describeQueue(topic: string): string {
+  return topic === '' ? 'the unnamed queue' : `the queue ${JSON.stringify(topic)}`;
+}
+
+export function listCommandOf(database: string, topic: string): string {
+  const option = topic === '' ? '' : ` --topic ${shellWord(topic)}`;
+  return `kvorum queue dlq list${option} --db ${database}`;
 }

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { checkFailedJobs } from '../../../tools/doctor/index.ts';
+import { dayMs, nowMs } from './sample-cluster.ts';
+
+const check = (queues: object[], schedules: object[] = []) =>
+  checkFailedJobs({ database: 'shop', queues, schedules }, nowMs);
+const dead = (topic: string, agoMs = 0) => ({
+  topic,
+  deadLetters: 1,
+  lastDeadLetterMs: nowMs - agoMs,
+});
+const nothing = { findings: [], unexamined: [] };
+
+test('dead letters are a warning for a day, or until they are gone', () => {
+  expect(check([dead('mail', dayMs - 1)]).findings).toMatchObject([
+    { code: 'NEW_DEAD_LETTERS', command: 'kvorum queue dlq list --topic mail --db shop' },
+  ]);
+  expect(check([dead('mail', dayMs), { topic: 'purged', deadLetters: 0 }])).toEqual(nothing);
+});
+
+test("a cron job's warning follows its last run, and not its dead letters", () => {
+  const job = { name: 'cron/a', topic: 'cron/a' };
+  expect(check([dead('cron/a', 9 * dayMs)], [{ ...job, failedRunMs: 1 }]).findings).toMatchObject([
+    { code: 'CRON_JOB_FAILED', severity: 'warning' },
+  ]);
+  expect(check([dead('cron/a')], [{ ...job, failedRunMs: 0 }])).toEqual(nothing);
+});
+
+test('what an older node omits, and what exceeds the limit, is named', () => {
+  expect(check([{ topic: 'mail', deadLetters: 1 }])).toMatchObject({
+    findings: [],
+    unexamined: [{ reason: expect.stringContaining('older version') }],
+  });
+  const many = check(Array.from({ length: 50 }, (_, at) => dead(`q${at}`)));
+  expect([many.findings.length, many.unexamined.length]).toEqual([10, 1]);
+});
