@@ -53,7 +53,8 @@ export function encodeStatus(status: api.NodeStatus): Uint8Array {
 }
 
 export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
-  const { wallClock, membership, logBaseIndex, ...status } = wire.StatusResponse.decode(bytes);
+  const { wallClock, membership, logBaseIndex, targetReach, ...status } =
+    wire.StatusResponse.decode(bytes);
   const { warnings, backlogs, backup, details, health, diskRoom, directory, ...same } = status;
   const role = nameOf(roles, status.role);
   if (role === undefined) throw new Error(`the status has the unknown role ${status.role}`);
@@ -87,6 +88,7 @@ export function decodeStatusResponse(bytes: Uint8Array): api.NodeStatus {
       backlogs: backlogs.map(({ percent, ...backlog }) => ({ ...backlog, ratio: percent / 100 })),
     }),
     ...(backup && { backup: decodeBackup(backup) }),
+    ...(targetReach && { targetReach }),
     ...(details && { details: decodeDetails(details) }),
     ...(health && { health: decodeHealth(health) }),
     ...(diskRoom && { diskRoom: { freeBytes: diskRoom.freeBytes, isLow: diskRoom.low } }),

@@ -87,6 +87,7 @@ export type NodeStatus = With<
     backlogs?: readonly BacklogStatus[];
     health?: NodeHealth;
     backup?: BackupStatus;
+    targetReach?: TargetReach;
     warnings?: readonly NodeWarning[];
     /** `kvorum status` also reads a node that is too old to report these two. */
     clusterVersion?: number;
@@ -104,6 +105,7 @@ export type NodeStatus = With<
 >;
 
 export type GroupDirectory = wire.GroupDirectory;
+export type TargetReach = wire.TargetReach;
 export type NodeWarning = wire.Warning;
 export type SnapshotProgress = wire.SnapshotProgress;
 

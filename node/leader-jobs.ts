@@ -72,6 +72,7 @@ export function startLeaderJobs(
     kept,
     limits: limits?.backup,
     disk: parts.diskRoom,
+    dataDirectory: dataDir.directory,
     readPeerLog: async (index) => await readPeerLog(index, ports, parts),
     openRepository: ports.openBackupRepository,
   });

@@ -24,7 +24,7 @@ export function statusOf(
   const { clusterId, nodeId, electionTimeoutMs, isReplica = false } = sources.self;
   const { log, stateMachine } = sources.stores;
   const core = node.status();
-  const { status: backupStatus } = backup;
+  const { status: backupStatus, targetReach } = backup;
   return {
     clusterId,
     nodeId,
@@ -57,6 +57,7 @@ export function statusOf(
     ...(expectsPeers(settings) && { expectsPeers: true }),
     ...(core.holdsReadLease && { holdsReadLease: true }),
     ...(backupStatus && { backup: backupStatus }),
+    ...(targetReach && { targetReach }),
     ...describeDirectory(sources.groups),
   };
 }

@@ -13,6 +13,7 @@ import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseAddress } from '../input/address.ts';
 import { previewChange, previewTransfer } from './change-preview.ts';
+import { checkNewMember } from './new-member.ts';
 import { requireConfirmation } from '../common/confirm.ts';
 import { CommandError } from '../common/errors.ts';
 
@@ -46,12 +47,17 @@ export async function changeCluster(
   const result = await applyAndWait(context, { change, basedOn, force }, options.waitMs);
   const isGone = change.kind === 'remove';
   const name = isGone ? change.member : await findName(client, result.nodeId);
+  const warnings = addsMember(change)
+    ? await checkNewMember(context, { name, nodeId: result.nodeId }, options.waitMs !== undefined)
+    : [];
+  for (const warning of warnings) context.io.writeError(`warning: ${warning}\n`);
   await output.printResult(describeResult(change, name, result.waitsFor), {
     ok: true,
     node: name,
     nodeId: result.nodeId,
     membershipIndex: result.membershipIndex,
     waitsFor: result.waitsFor ?? null,
+    ...(warnings.length > 0 && { warnings }),
   });
   return exitCodes.done;
 }
@@ -74,6 +80,10 @@ export async function transferLeader(
 }
 
 const anyIndex = asLogIndex(0);
+
+function addsMember({ kind }: AdminChange): boolean {
+  return kind === 'add' || kind === 'replace' || kind === 'promote';
+}
 
 /** True if the change removes or demotes a member. A removed id can never rejoin. */
 function isDestructive({ kind }: AdminChange): boolean {

@@ -4,6 +4,7 @@ import { regionOf } from '../../base/region.ts';
 import { countOf, formatBytes, formatSeconds } from '../../base/format.ts';
 import {
   backupOf,
+  checkBackupTarget,
   describeHealth,
   describePendingChanges,
   describeUpgrade,
@@ -77,6 +78,9 @@ export function formatView(view: ClusterView, options: Terminal): string {
     ...waitingNodesOf(view).map(describeWait),
     ...describeUpgrade(view),
     ...describeBackup(backupOf(view)),
+    ...checkBackupTarget(view)
+      .filter(({ severity }) => severity !== 'note')
+      .map(({ problem }) => `${paintState('WARNING', options)} ${problem}`),
     ...warnings,
   ];
   return [

@@ -191,6 +191,7 @@ function startRaft(
         gateway.onSnapshotInstalled(term);
         late.groups.part.onApplied();
         streams.onApplied();
+        late.leaderJobs.part.backup.prepareSetting();
       },
       onEvent: (event) => {
         if (event.kind === 'membershipChanged') {

@@ -3,7 +3,13 @@
  * compaction which entries to keep. Every node keeps them, because any may have to ship them after a failover.
  */
 import { BackupTargetError, InvalidRequestError } from '../../api/index.ts';
-import type { BackupProbe, BackupStatus, ProbeResult, TargetReport } from '../../api/index.ts';
+import type {
+  BackupProbe,
+  BackupStatus,
+  ProbeResult,
+  TargetReach,
+  TargetReport,
+} from '../../api/index.ts';
 import type { BackupGroups, ContinuousBackupPort } from '../ports/admin.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import { asMonotonicMs } from '../../base/brand.ts';
@@ -14,7 +20,7 @@ import type { LogStore, RaftNode } from '../../raft/index.ts';
 import type { BackupPoint, BackupSetting } from '../../api/model/index.ts';
 import type { DiskStatus } from '../../base/node-state.ts';
 import { within } from '../../base/waits.ts';
-import { stampOfPoint, type KvStateMachine } from '../../storage/index.ts';
+import { stampOfPoint, type BackupState, type KvStateMachine } from '../../storage/index.ts';
 import { describeBackup, progressOf, restorableOf } from './progress.ts';
 import type {
   BackupRepository,
@@ -24,8 +30,9 @@ import type {
 import { Shipper } from './shipper.ts';
 import type { ShipperDeps, ShipperLimits } from './shipper.ts';
 import { SteadyClock } from './steady-clock.ts';
-import { StoreCalls, TargetFullError } from './store-calls.ts';
+import { StoreCalls, TargetFullError, type CallLimits } from './store-calls.ts';
 import { FullUploader } from './full-uploader.ts';
+import { TargetReachCheck } from './target-reach.ts';
 import { findLastChange } from './unshipped.ts';
 
 export type BackupLimits = ShipperLimits & {
@@ -73,7 +80,9 @@ export type ContinuousBackupDeps = Pick<
   readonly gateway: Pick<Gateway, 'write' | 'ageMs' | 'readBarrier'>;
   /** A damaged copy of a node must leave the backup of the original alone. */
   readonly isSalvaged?: boolean;
+  readonly isReplica?: boolean | undefined;
   readonly disk: () => DiskStatus;
+  readonly dataDirectory: string;
   readonly onFatal: (error: unknown) => void;
 };
 
@@ -98,6 +107,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   readonly #digests = new Map<string, string>();
   /** The setting whose libraries are loaded. */
   #loaded: LogIndex | undefined;
+  #reach: TargetReachCheck | undefined;
   #leadership: { readonly term: Term; mayHaveStored: boolean } | undefined;
   #steadyClock: SteadyClock | undefined;
   #isClosed: boolean;
@@ -119,6 +129,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
         if (!kept.isEmpty) this.#updateUploader();
       })
       .catch(deps.onFatal);
+    this.prepareSetting();
   }
 
   /** Undefined while continuous backup is off. */
@@ -128,6 +139,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
       stateMachine.backup && describeBackup(stateMachine.backup, clusterId, stateMachine.catalog);
     const running = this.#uploader?.status;
     return status && running ? { ...status, running } : status;
+  }
+
+  /** Undefined while continuous backup is off. */
+  get targetReach(): TargetReach | undefined {
+    return this.#deps.stateMachine.backup && this.#reach?.status;
   }
 
   get kept(): ContinuousBackupDeps['kept'] {
@@ -155,7 +171,7 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** Starts or ends the shipper. Call when the node's role changes, and after it has applied entries. */
   update(): void {
     const { stateMachine, node, clusterId, logger, onFatal } = this.#deps;
-    this.#loadLibraries();
+    this.prepareSetting();
     this.#updateUploader();
     const term = this.#isClosed ? undefined : node().leaderTerm;
     // A new leader knows the latest setting and progress only once it has applied an entry of its term.
@@ -190,6 +206,30 @@ export class ContinuousBackup implements ContinuousBackupPort {
     });
     this.#running = { term, setAt, history, target: setting.target, shipper, abort };
     shipper.run().catch(onFatal);
+  }
+
+  /**
+   * Starts the check of a new target, and loads its libraries. Loading the S3 client blocks for long enough that a new leader
+   * could lose its term, so followers do it too. Call after a snapshot, which no entry may follow.
+   */
+  prepareSetting(): void {
+    const { stateMachine, openRepository, onFatal } = this.#deps;
+    const { backup } = stateMachine;
+    if (backup === undefined || backup.setAt === this.#loaded) return;
+    this.#loaded = backup.setAt;
+    const reach = this.#newReachCheck(backup);
+    this.#reach = reach;
+    this.#open(backup.setting)
+      .then(
+        (repository) => {
+          repository.close();
+          return repository.sharesDiskWith !== undefined;
+        },
+        // The shipper or the check reports the cause.
+        () => openRepository !== undefined,
+      )
+      .then(async (isReal) => (isReal && !this.#isClosed ? await reach.run() : undefined))
+      .catch(onFatal);
   }
 
   /** Ships the last commits of a leader that is about to stop. Waits at most `flushMs`. */
@@ -296,16 +336,11 @@ export class ContinuousBackup implements ContinuousBackupPort {
   /** Without this note, `backup verify` takes the old watermark for a backup that has stalled. */
   async #noteStop({ target, history }: Running): Promise<void> {
     const { timeoutMs } = this.#limits;
-    await this.#calls
-      .run(target, { timeoutMs, signal: this.#closed.signal }, async (signal) => {
-        const repository = await this.#open({ target, recipients: [], history });
-        try {
-          await repository.noteStop?.(signal);
-        } finally {
-          repository.close();
-        }
-      })
-      .catch(ignoreFailure);
+    await this.#call(
+      { target, recipients: [], history },
+      { timeoutMs, signal: this.#closed.signal },
+      async (repository, signal) => await repository.noteStop?.(signal),
+    ).catch(ignoreFailure);
   }
 
   async #set(
@@ -324,14 +359,9 @@ export class ContinuousBackup implements ContinuousBackupPort {
     deadline: MonotonicMs,
   ): Promise<{ readonly names: readonly string[]; readonly report: TargetReport | undefined }> {
     const timeoutMs = Math.max(0, deadline - this.#deps.clock.monotonic() - responseMs);
-    return await this.#calls.run(place.target, { timeoutMs }, async (signal) => {
-      const repository = await this.#open(place);
-      try {
-        const report = probe.inspects ? await repository.inspect?.(signal) : undefined;
-        return { names: await repository.probe(probe, signal), report };
-      } finally {
-        repository.close();
-      }
+    return await this.#call(place, { timeoutMs }, async (repository, signal) => {
+      const report = probe.inspects ? await repository.inspect?.(signal) : undefined;
+      return { names: await repository.probe(probe, signal), report };
     });
   }
 
@@ -358,16 +388,32 @@ export class ContinuousBackup implements ContinuousBackupPort {
     this.#uploader.run().catch(onFatal);
   }
 
-  /** Loading the S3 client blocks for long enough that a new leader could lose its term, so followers do it too. */
-  #loadLibraries(): void {
-    const { backup } = this.#deps.stateMachine;
-    if (backup === undefined || backup.setAt === this.#loaded) return;
-    this.#loaded = backup.setAt;
-    this.#open(backup.setting).then(
-      (repository) => repository.close(),
-      // The shipper reports the cause if this node leads.
-      () => undefined,
-    );
+  #newReachCheck({ setting: { target }, setAt }: BackupState): TargetReachCheck {
+    const { stateMachine, node, isReplica } = this.#deps;
+    const limits = { timeoutMs: this.#limits.timeoutMs, signal: this.#closed.signal };
+    return new TargetReachCheck({
+      ...this.#deps,
+      signal: limits.signal,
+      state: () => (stateMachine.backup?.setAt === setAt ? stateMachine.backup : undefined),
+      isSuccessor: () => isReplica !== true && node().leaderTerm === undefined,
+      call: async (history, use) =>
+        await this.#call({ target, recipients: [], history }, limits, use),
+    });
+  }
+
+  async #call<Result>(
+    place: Place,
+    limits: CallLimits,
+    use: (repository: BackupRepository, signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    return await this.#calls.run(place.target, limits, async (signal) => {
+      const repository = await this.#open(place);
+      try {
+        return await use(repository, signal);
+      } finally {
+        repository.close();
+      }
+    });
   }
 
   async #open({ target, recipients, history }: Place): Promise<BackupRepository> {

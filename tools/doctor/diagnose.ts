@@ -1,5 +1,6 @@
 /** Turns a view of a cluster into findings. It reads no clock: each node's times are judged by its own. */
 import { checkBacklogs } from './checks/backlogs.ts';
+import { checkBackupTarget, findUncheckedTargets } from './checks/backup-target.ts';
 import { checkBackup } from './checks/backup.ts';
 import {
   checkNodes,
@@ -40,6 +41,7 @@ const checks = [
   checkWarnings,
   checkCertificates,
   checkBackup,
+  checkBackupTarget,
   checkRegions,
   checkElections,
   checkVersions,
@@ -55,7 +57,7 @@ export function diagnose(view: ClusterView, servesReads?: boolean): Diagnosis {
   const findings = checks.flatMap((check) => check(view)).toSorted(bySeverity);
   return {
     findings: isLocal(view) ? findings.map(adviseLocally) : findings,
-    unexamined: findUnexamined(view),
+    unexamined: [...findUnexamined(view), ...findUncheckedTargets(view)],
   };
 }
 

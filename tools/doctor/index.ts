@@ -19,6 +19,7 @@ export {
   waitingNodesOf,
 } from './cluster-view.ts';
 export type { ClusterView, MemberView } from './cluster-view.ts';
+export { checkBackupTarget, explainUnchecked } from './checks/backup-target.ts';
 export { checkDeadLetters } from './checks/dead-letters.ts';
 export { checkFailedJobs } from './checks/failed-jobs.ts';
 export { checkGroups } from './checks/groups.ts';

@@ -33,6 +33,7 @@ import {
 } from '../repository.ts';
 import { DirectoryStore } from '../stores/directory-store.ts';
 import { openStore } from '../stores/location.ts';
+import { areOnOneDisk } from '../stores/risks.ts';
 import type { Store } from '../stores/store.ts';
 import { inspectTarget } from './inspect-target.ts';
 import { stampOfPoint } from '../../index.ts';
@@ -215,6 +216,10 @@ class StoreRepository implements BackupRepository {
     const newest = await this.newestHistory(signal);
     const place = { ...this.#place, history: newest > 1 ? newest : undefined };
     return await inspectTarget(new StoreRepository(this.#store, place), this.#store, place, signal);
+  }
+
+  async sharesDiskWith(directory: string): Promise<boolean> {
+    return this.medium === 'directory' && (await areOnOneDisk(this.#place.target, directory));
   }
 
   close(): void {

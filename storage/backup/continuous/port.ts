@@ -85,6 +85,8 @@ export interface BackupRepository {
   ): Promise<readonly string[]>;
   /** Absent if the target is simulated. */
   inspect?(signal: AbortSignal): Promise<TargetReport>;
+  /** True for a target on the file system of `directory`. Absent if the target is simulated. */
+  sharesDiskWith?(directory: string): Promise<boolean>;
   close(): void;
 }
 

@@ -33,6 +33,12 @@ export async function findDirectoryRisks(target: string): Promise<readonly strin
   ];
 }
 
+/** Compares file systems, so it misses two partitions of one disk. False if a path does not exist. */
+export async function areOnOneDisk(one: string, other: string): Promise<boolean> {
+  const found = await Promise.all([stat(one), stat(other)]).catch(() => undefined);
+  return found !== undefined && found[0].dev === found[1].dev;
+}
+
 /** A directory's owner gets what root saves there, but those who share a directory of root do not. */
 export async function isSharedByRoot(target: string): Promise<boolean> {
   const found = await stat(target).catch(() => undefined);

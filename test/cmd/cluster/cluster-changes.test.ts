@@ -6,9 +6,10 @@ import { Output } from '../../../cmd/common/output.ts';
 import type { AdminChange } from '../../../api/admin.ts';
 import { KvorumCallError } from '../../../client/core/errors.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
+import { SampleCluster } from '../../tools/doctor/sample-cluster.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
-import { idOf } from '../node-status.ts';
+import { addressOf, idOf } from '../node-status.ts';
 
 const removal = { kind: 'remove', member: 'n3' } as const;
 const promotion = { kind: 'promote', member: 'n3' } as const;
@@ -29,16 +30,16 @@ function failure(code: string): KvorumCallError {
   });
 }
 
-function setUp(output = 'table') {
+function setUp(output = 'table', client = new FakeClient()) {
   const io = new FakeIo();
-  const client = new FakeClient();
   const clock = new ManualClock();
-  const options = readGlobalOptions({ output }, io);
+  const options = readGlobalOptions({ output, endpoint: addressOf('n1') }, io);
   const sent: number[] = [];
   const context = {
     client,
     io,
     clock,
+    options,
     output: new Output(io, options, () => []),
     onSending: () => void sent.push(client.memberChanges.length + client.transfers.length),
   };
@@ -232,4 +233,42 @@ test('leadership is transferred to the given member', async () => {
   expect(await transferLeader(context, 'n3', { dryRun: false })).toBe(0);
   expect(client.transfers).toEqual(['n3']);
   expect(io.stdout).toBe('n3 is the leader\n');
+});
+
+describe("a new member and the backup's target", () => {
+  const pending = { isChecked: false, problem: '', isOnDataDisk: false };
+
+  test.each([
+    ['', /^$/],
+    ['access denied', /^warning: n3 cannot use the backup's target .*: access denied/],
+  ])('the command waits for the check, which finds "%s"', async (problem, warning) => {
+    const cluster = new SampleCluster().set('n3', { targetReach: pending });
+    const { io, clock, change } = setUp('table', cluster.client);
+    const done = change(addition);
+    await clock.advance(3000);
+    expect(io.stdout).toBe('');
+    cluster.set('n3', { targetReach: { ...pending, isChecked: true, problem } });
+    await clock.advance(1000);
+    expect([await done, io.stdout]).toEqual([0, 'n3 is a voter\n']);
+    expect(io.stderr).toMatch(warning);
+  });
+
+  test('a member that leads already is not taken for checked', async () => {
+    const cluster = new SampleCluster().set('n1', { role: 'follower' });
+    const { io, change } = setUp('table', cluster.set('n3', { role: 'leader' }).client);
+    await change(addition);
+    expect(io.stderr).toMatch(/not examined: whether n3 .*the leader already/);
+  });
+
+  test.each([
+    [undefined, 'an older version'],
+    [pending, 'has not finished'],
+  ])('a check that does not come is named (%#)', async (targetReach, reason) => {
+    const { client } = new SampleCluster().set('n3', { targetReach });
+    const { io, clock, change } = setUp('json', client);
+    const done = change(addition);
+    await clock.advance(20_000);
+    expect(await done).toBe(0);
+    expect(JSON.parse(io.stdout).warnings).toEqual([expect.stringContaining(reason)]);
+  });
 });

@@ -45,7 +45,7 @@ export class BackupNode {
   /** `hanging` ignores the abort signal, as a network file system does. */
   store: 'up' | 'down' | 'hanging' = 'up';
   /** The kind of call that fails, or with `slowFull` never ends, while the store is up. */
-  fault: 'full' | 'slowFull' | 'remove' | undefined;
+  fault: 'full' | 'slowFull' | 'remove' | 'probe' | undefined;
   /** The kinds of object for which the store has no space. */
   noSpaceFor: readonly string[] = [];
   /** The kinds of the writes that were refused for space. */
@@ -59,6 +59,10 @@ export class BackupNode {
   peerFirstIndex: number | undefined = Infinity;
   logBytes = 0;
   isSalvaged = false;
+  leads = true;
+  /** Only then does the node check its own access to the target. */
+  isRealStore = false;
+  probeCount = 0;
   takesSettings = false;
   hasEncrypted = false;
   /** The target has the note of a stop. */
@@ -173,7 +177,7 @@ export class BackupNode {
             (index < this.peerFirstIndex ? [] : this.entries.slice(index - 1, index + 2)),
         ),
       node: () => ({
-        leaderTerm: asTerm(this.#term),
+        leaderTerm: this.leads ? asTerm(this.#term) : undefined,
         proposeInternal: (_, command, settle) =>
           this.clock.soon(() => {
             this.#commit('internal', command);
@@ -191,6 +195,7 @@ export class BackupNode {
       },
       isSalvaged: this.isSalvaged,
       disk: () => this.disk,
+      dataDirectory: '/data',
       openRepository: async ({ history }) => await Promise.resolve(this.#repository(history)),
       clock: this.clock,
       logger: silentLogger,
@@ -272,7 +277,12 @@ export class BackupNode {
         if (this.fault === 'remove' || this.locked.has(name)) throw new Error('access denied');
         this.objects = this.objects.filter((each) => `${each.kind} ${each.name}` !== name);
       },
-      probe: async ({ name }) => await admit('probe').then(() => [name]),
+      probe: async ({ name }) => {
+        this.probeCount += 1;
+        if (this.fault === 'probe') throw new Error('access denied');
+        return await admit('probe').then(() => [name]);
+      },
+      ...(this.isRealStore && { sharesDiskWith: async () => await Promise.resolve(false) }),
       close: () => undefined,
     };
   }

@@ -34,7 +34,7 @@ test('a healthy cluster exits with 0, and so does a note', async () => {
 
 test('a warning has its remedy, command and runbook entry, and exits with 11', async () => {
   const problem = { message: 'denied\n\u001B[2J', sinceMs: nowMs - 300_000 };
-  const cluster = new SampleCluster().set('n1', {
+  const cluster = new SampleCluster().set('all', {
     backup: { ...backup, target: '/my disk', problem },
   });
   expect(await run(cluster)).toMatchObject({

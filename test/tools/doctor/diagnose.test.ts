@@ -46,6 +46,7 @@ const elections = (count: number, agoMs: number) => ({
 const failingFor = (ms: number) => ({
   backup: { ...backup, problem: { message: 'access denied', sinceMs: nowMs - ms } },
 });
+const unshared = { targetReach: { isChecked: true, problem: 'not shared', isOnDataDisk: false } };
 const at = (index: number) => ({ commitIndex: asLogIndex(index), appliedIndex: asLogIndex(index) });
 const joining = {
   voter: false,
@@ -98,6 +99,13 @@ const faults: readonly (readonly [string, SampleCluster, ...string[]])[] = [
     cluster(1).set('n1', { fsyncP99Us: 101_000 }),
     'note TOO_FEW_VOTERS',
     'note SLOW_DISK n1',
+  ],
+  ['an unshared target', cluster().set('n2', unshared), 'warning BACKUP_TARGET_UNUSABLE n2'],
+  ["the leader's old check of the target", cluster().set('n1', unshared)],
+  [
+    "a target on the data's disk",
+    cluster().set('n1', { targetReach: { isChecked: false, problem: '', isOnDataDisk: true } }),
+    'note BACKUP_ON_DATA_DISK n1',
   ],
   ['two voters', cluster(2), 'warning TOO_FEW_VOTERS'],
   ['four voters', cluster(4), 'note EVEN_VOTERS'],
@@ -416,6 +424,7 @@ test('what silent or older nodes, or a missing leader, leave open is named', asy
     'lag and the quorum margin',
     'the disk, clock, version, ports and certificates of n3',
     'the ports, certificates and recent elections of n2',
+    "whether n1, n2 can use the backup's target",
   ]);
 });
 
@@ -461,3 +470,13 @@ test.each([
     );
   },
 );
+
+test.each([
+  [undefined, 'an older version does not check that'],
+  [{ isChecked: false, problem: '', isOnDataDisk: false }, 'the check has not finished'],
+])('a node that has not checked the target is not examined (%#)', async (targetReach, reason) => {
+  expect(await examine(cluster().set('n2 n3', { targetReach }))).toEqual({
+    findings: [],
+    unexamined: [{ what: "whether n2, n3 can use the backup's target", reason }],
+  });
+});

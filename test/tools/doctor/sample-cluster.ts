@@ -61,6 +61,7 @@ export class SampleCluster {
         diskRoom: { freeBytes: 2 ** 30, isLow: false },
         members,
         backup,
+        targetReach: { isChecked: name !== 'n1', problem: '', isOnDataDisk: false },
         health: healthy,
         details,
       });
