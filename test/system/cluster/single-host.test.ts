@@ -66,6 +66,7 @@ test('one host has only notes, until a job fails', { timeout: 180_000 }, async (
     // Ticks pass while the third run lasts, but none has succeeded.
     const failed = await examine(endpoint);
     expect(failed.warnings).toEqual(['CRON_JOB_FAILED', 'NEW_DEAD_LETTERS']);
+    expect(failed.code).toBe(11);
     expect(failed.stdout).not.toContain('private');
 
     third.resolve();
@@ -111,9 +112,7 @@ test.skipIf(lacksS3)(
     n2.start();
     await cluster.waitForCatchUp(n2);
     const added = await kvorum('cluster', 'add', n2.peerAddress);
-    expect(added.stderr, cluster.logs()).toMatch(
-      /warning: n2 cannot use the backup's target s3:.*credentials/,
-    );
+    expect(added.stderr).toMatch(/warning: n2 cannot use the backup's target s3:.*credentials/);
     expect((await kvorum('status')).stdout).toContain('WARNING n2 cannot use');
     expect((await examine(n1.endpoint)).warnings).toContain('BACKUP_TARGET_UNUSABLE');
 
