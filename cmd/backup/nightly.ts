@@ -31,7 +31,7 @@ import { replayInScratch } from './replay-hash.ts';
 import { withPatientReads } from './store-outage.ts';
 
 /** Stays free beyond the room for a second copy of the node's data, below which doctor warns. */
-const spareBytes = 1024 ** 3;
+const spareBytes = 1024 * 1024 * 1024;
 const roomPollMs = 200;
 const failureLengthMax = 1000;
 

@@ -67,6 +67,8 @@ const failing = (forMs = 0, size = 3) =>
   healthy(size).set('all', {
     backup: { ...backup, problem: { message: 'denied', sinceMs: nowMs - forMs } },
   });
+const ledByN3 = (cluster: SampleCluster) =>
+  cluster.set('n1', { role: 'follower', uptimeMs: 1000 }).set('n3', { role: 'leader' });
 const silent = () => new SampleCluster(1).hide('n1');
 const saying = (text: string) => expect.stringContaining(text);
 const begins = saying('WARNING: the backup to /mnt/backups has failed');
@@ -148,8 +150,6 @@ test('a bad URL is refused, and not quoted', async () => {
 });
 
 test('three hosts send each message once, also if the leader changes or restarts', async () => {
-  const ledByN3 = (cluster: SampleCluster) =>
-    cluster.set('n1', { role: 'follower', uptimeMs: 1000 }).set('n3', { role: 'leader' });
   expect(await minutes(3, failing(), all)).toEqual([begins]);
   expect(await minutes(1, failing(), all)).toEqual([]);
   expect(await minutes(5, ledByN3(failing()), all)).toEqual([]);

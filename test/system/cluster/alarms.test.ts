@@ -1,8 +1,6 @@
 /** The commands of the two timers, with a real node and a real webhook. The tests build on each other. */
-import { execFile } from 'node:child_process';
 import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Diagnosis } from '../../../tools/doctor/index.ts';
 import { WebhookServer } from '../../cmd/alarms/webhook-server.ts';
@@ -12,7 +10,7 @@ import { isMissing, run } from '../interop/tools.ts';
 
 let cluster: TestCluster;
 let webhook: WebhookServer;
-let env: NodeJS.ProcessEnv;
+let env: Record<string, string>;
 const inside = (...parts: readonly string[]) => join(cluster.directory, ...parts);
 const nightly = ['backup', 'verify', '--nightly'];
 
@@ -50,13 +48,14 @@ async function restoreFindings() {
   return findings.filter(({ code }) => code.startsWith('RESTORE_'));
 }
 
+const isAfterFull = ({ restorable, lastFull }) => restorable.index > lastFull.index;
+
 /** Leaves a full backup, and a write in the log after it. */
 async function startBackup(folder: string, ...options: readonly string[]) {
   const backup = async () => JSON.parse((await runKvorum(['status', '--json'], env)).stdout).backup;
   await runKvorum(['backup', 'start', `${inside(folder)}/`, ...options], env);
   await expect.poll(async () => (await backup())?.lastFull).toBeTruthy();
   await runKvorum(['kv', 'set', 'a', '1'], env);
-  const isAfterFull = ({ restorable, lastFull }) => restorable.index > lastFull.index;
   await expect.poll(async () => isAfterFull(await backup())).toBe(true);
 }
 
@@ -94,7 +93,7 @@ test.skipIf(isMissing('util-linux', 'unshare', ['-rm', 'true']))(
   async () => {
     const mount = 'mount -t tmpfs -o size=64m tmpfs "$TMPDIR" && exec "$@"';
     const command = ['-rm', 'sh', '-c', mount, 'sh', process.execPath, program, ...nightly];
-    await promisify(execFile)('unshare', command, { env: { ...env, PATH: process.env['PATH'] } });
+    await run('unshare', command, { environment: env });
     expect(await restoreFindings()).toMatchObject([
       { severity: 'note', problem: expect.stringContaining('too little room') },
     ]);
