@@ -4,7 +4,7 @@ import { homedir, hostname } from 'node:os';
 import { join } from 'node:path';
 import type { NodeStatus } from '../../api/index.ts';
 import { briefReasonOf } from '../../base/errors.ts';
-import { isVoter } from '../../tools/doctor/index.ts';
+import { explainUnchecked, isVoter } from '../../tools/doctor/index.ts';
 import type { ClusterView, Finding } from '../../tools/doctor/index.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import type { Context } from '../common/context.ts';
@@ -34,7 +34,7 @@ export type Observation = {
   readonly findings: readonly Finding[];
   /** One for each group. Empty if the check failed. */
   readonly views: readonly ClusterView[];
-  /** What was not examined, apart from silent nodes and missing leaders. */
+  /** What was not examined, apart from what `views` show. */
   readonly skipped: readonly string[];
   /** Of the node at the first endpoint. */
   readonly own: NodeStatus | undefined;
@@ -107,7 +107,12 @@ function blindSpotsOf({ views, skipped }: Observation): readonly string[] {
     .filter(({ status, isReplica }) => status === undefined && !isReplica)
     .map(({ name }) => `node ${name}`);
   const leaderless = views.flatMap(({ leader }, group) => (leader ? [] : `leader ${group}`));
-  return [...leaderless, ...silent, ...skipped];
+  const unchecked = views.flatMap((view) =>
+    view.members
+      .filter((member) => explainUnchecked(member, view) !== undefined)
+      .map(({ name }) => `target of ${name}`),
+  );
+  return [...leaderless, ...silent, ...unchecked, ...skipped];
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The `doctor` command: prints what is wrong with a cluster, the most urgent first. */
 import { Command } from 'commander';
 import { KvorumError } from '../../base/errors.ts';
-import { diagnose, examine, viewGroups } from '../../tools/doctor/index.ts';
+import { bySeverity, diagnose, examine, viewGroups } from '../../tools/doctor/index.ts';
 import type { Diagnosis, Finding } from '../../tools/doctor/index.ts';
 import { encodeKey } from '../../api/model/index.ts';
 import type { NodeStatus } from '../../api/index.ts';
@@ -97,9 +97,7 @@ async function examineCluster(context: Context): Promise<Examined> {
   const hasLeaders = [view, ...views].every(({ leader }) => leader);
   const idle = hasLeaders ? await findIdleSchedules(context) : { findings: [], unexamined: [] };
   const parts = [ofNodes, await examineRestoreCheck(view, context), idle];
-  const findings = Object.keys(colors).flatMap((severity) =>
-    parts.flatMap((part) => part.findings).filter((finding) => finding.severity === severity),
-  );
+  const findings = parts.flatMap((part) => part.findings).toSorted(bySeverity);
   const skipped = idle.unexamined.map(({ what }) => what);
   if (groups.length > 0 && overview === undefined) skipped.push('moves');
   return {

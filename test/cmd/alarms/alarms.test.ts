@@ -69,6 +69,8 @@ const failing = (forMs = 0, size = 3) =>
   });
 const ledByN3 = (cluster: SampleCluster) =>
   cluster.set('n1', { role: 'follower', uptimeMs: 1000 }).set('n3', { role: 'leader' });
+const reach = (isChecked: boolean, problem = '') =>
+  healthy().set('n3', { targetReach: { isChecked, problem, isOnDataDisk: false } });
 const silent = () => new SampleCluster(1).hide('n1');
 const saying = (text: string) => expect.stringContaining(text);
 const begins = saying('WARNING: the backup to /mnt/backups has failed');
@@ -117,6 +119,12 @@ test("a node's finding does not end while that node is down", async () => {
   expect(await minutes(3, full)).toEqual([saying('the disk of n3')]);
   expect((await minutes(6, healthy().kill('n3'))).join('')).not.toContain('RESOLVED');
   expect(await minutes(3, healthy())).toEqual([saying('no longer true: the disk of n3')]);
+});
+
+test('a target that a node cannot use stays so until that node has checked again', async () => {
+  expect(await minutes(3, reach(true, 'denied'))).toEqual([saying('n3 cannot use')]);
+  expect(await minutes(4, reach(false))).toEqual([]);
+  expect(await minutes(2, reach(true))).toEqual([saying('no longer true: n3 cannot use')]);
 });
 
 test('a token that is refused is critical', async () => {
