@@ -5,7 +5,6 @@
 import { toObject } from '../base/realms.ts';
 import { isPermitted } from '../base/runtime.ts';
 import { AtomicOperation } from './deno-kv/atomic-operation.ts';
-import type { Cron } from './deno-kv/cron.ts';
 import { asDenoKv, defineGlobal, hasGlobal } from './deno-kv/global.ts';
 import { Kv } from './deno-kv/kv.ts';
 import { KvListIterator } from './deno-kv/list-iterator.ts';
@@ -21,6 +20,8 @@ import { importInWorkers } from './preload/workers.ts';
 import { looksLikeAddress } from './target.ts';
 import { splitFragment } from './transport/url-fragment.ts';
 
+type Member = (...args: never[]) => unknown;
+
 /** The build wraps the whole file in this function. A Worker gets its text, because in a bundle the file has no URL. */
 declare const kvorumPreload: () => void;
 
@@ -32,7 +33,7 @@ let hasOwnUrl = false;
 if (deno === undefined) {
   // Tests may have preloaded the package, which has `:memory:`.
   if (!hasGlobal())
-    defineGlobal({ openKv: checking(openKv, checkPath), cron: checking(cron, requireDefault) });
+    defineGlobal({ openKv: checkedOpenKv(openKv), cron: checkedCron(cron, requireDefault) });
 } else if (!(installed in deno)) {
   Object.defineProperty(deno, installed, { value: true });
   installInDeno(deno);
@@ -53,19 +54,17 @@ function installInDeno(runtime: DenoRuntime): void {
     // A library may have loaded `.env` after the first line.
     if (denoUrlOf(undefined, processVariable) !== undefined) useForCron?.(openClient);
   };
-  const replaced: { readonly openKv?: typeof openKv; readonly cron?: Cron } = toObject(runtime);
+  const replaced: { readonly openKv?: Member; readonly cron?: Member } = toObject(runtime);
   define(runtime, {
-    openKv: replaced.openKv && checking(replaced.openKv, checkPath),
-    cron: replaced.cron && checking(replaced.cron, checkCron),
+    openKv: replaced.openKv && checkedOpenKv(replaced.openKv),
+    cron: replaced.cron && checkedCron(replaced.cron, checkCron),
   });
   let entry: string | undefined;
-  const source = (): Blob =>
-    new Blob([`(${String(kvorumPreload)})();`], { type: 'text/javascript' });
   const checkWorker = (): void => {
     // Only with the flag could a Worker that lacks this file open a local database.
     if (adapt !== undefined && !hasOwnUrl) requireDefault();
   };
-  importInWorkers(runtime, () => (entry ??= URL.createObjectURL(source())), checkWorker);
+  importInWorkers(runtime, () => (entry ??= URL.createObjectURL(ownSource())), checkWorker);
   // Deno lets nobody replace the Worker of `node:worker_threads`.
   process.on('worker', checkWorker);
 }
@@ -81,22 +80,23 @@ function lacking(feature: 'kv' | 'cron'): () => never {
   };
 }
 
-/** Runs `check` before each call. `openKv` fails by rejecting, and `cron` by throwing. */
-function checking<F extends (...args: never[]) => unknown>(
-  member: F,
-  check: (first: unknown) => void,
-): F {
-  return new Proxy(member, {
-    apply(_, self, args): unknown {
-      try {
-        check(args[0]);
-      } catch (error) {
-        if (check === checkPath) return Promise.reject(error);
-        throw error;
-      }
-      return Reflect.apply(member, self, args);
-    },
-  });
+function checkedOpenKv(own: Member): Member {
+  return async (...args) => {
+    checkPath(args[0]);
+    return await own(...args);
+  };
+}
+
+/** Not an async function: Deno's `cron` fails by throwing. */
+function checkedCron(own: Member, check: () => void): Member {
+  return (...args) => {
+    check();
+    return own(...args);
+  };
+}
+
+function ownSource(): Blob {
+  return new Blob([`(${String(kvorumPreload)})();`], { type: 'text/javascript' });
 }
 
 function checkPath(path: unknown): void {

@@ -144,7 +144,7 @@ ${notices && `\nIt includes:\n\n${notices}`}*/
 ${outputFiles[0].text}})();
 // This never runs. It makes Vite give this file its own chunk, or a shared chunk that awaits Deno.openKv would run first.
 // Vite may call the import ineffective. Keep the file's name.
-if (globalThis.kvorumNeverSet) import('./kvorum.js');
+if (globalThis.kvorumNeverSet) import(${JSON.stringify('./kvorum.js')});
 `;
 }
 

@@ -20,7 +20,8 @@ const defined = Symbol.for('kvorum.global');
 
 /** Whether any copy of the client has defined the global. */
 export function hasGlobal(): boolean {
-  return defined in (Object.getOwnPropertyDescriptor(globalThis, 'Deno')?.get ?? {});
+  const { get = {} }: { get?: object } = Object.getOwnPropertyDescriptor(globalThis, 'Deno') ?? {};
+  return defined in get;
 }
 
 export function defineGlobal(replaced: object = {}): void {

@@ -115,6 +115,8 @@ function start(cwd: string, [command = '', ...args]: readonly string[], env = {}
 }
 
 const run = async (...args: Parameters<typeof start>) => await start(...args).ended;
+const client = (name: string) => JSON.stringify(join(root, 'dist/client', name));
+const preload = (name: string) => ['--preload', join(root, 'dist/client', name)];
 const sent = { code: 0, stdout: 'sent true\n', stderr: '' };
 
 describe('connect', () => {
@@ -237,8 +239,8 @@ test('for development, the variable holds a path in Deno, and tests in Node.js p
   expect((await run(app, [process.execPath, 'main.mjs'], memory)).stderr).toContain(
     'TypeError: kvorum.js opens only',
   );
-  const preload = ['--import', join(root, 'dist/client/preload.js')];
-  expect(await run(app, [process.execPath, ...preload, 'main.mjs'], memory)).toEqual(sent);
+  const imports = ['--import', join(root, 'dist/client/preload.js')];
+  expect(await run(app, [process.execPath, ...imports, 'main.mjs'], memory)).toEqual(sent);
 });
 
 test('a Worker gets the cluster or an error, never a local database', async () => {
@@ -277,7 +279,7 @@ test("Vite's bundle for deno serve has queues, Workers, and one cron job for all
       kv.listenQueue(add);
       Deno.cron('yearly', '0 0 1 1 *', () => add('runs'));
       new Worker('file://' + Deno.cwd() + '/worker.js', { type: 'module' });
-      export default { fetch: async ({ url }) => new Response(await (await import('./route.js')).get(url.split('/').pop())) };`,
+      export default { fetch: async ({ url }) => new Response(await (await import(${JSON.stringify('./route.js')})).get(url.split('/').pop())) };`,
   });
   const output = { entryFileNames: 'server.mjs' };
   await build({
@@ -313,7 +315,6 @@ test("Vite's bundle for deno serve has queues, Workers, and one cron job for all
 });
 
 test("with the URL's host dead, every way to open the database starts from the two variables", async () => {
-  const client = (name: string) => JSON.stringify(join(root, 'dist/client', name));
   const app = await connected({
     'file.mjs': firstLine + useQueue,
     'plain.mjs': useQueue,
@@ -326,7 +327,6 @@ test("with the URL's host dead, every way to open the database starts from the t
     first.httpUrl.replace('http:', 'https:'),
   );
   await first.kill();
-  const preload = (name: string) => ['--preload', join(root, 'dist/client', name)];
   const commands = [
     ...Object.values(runtimes).map((runtime) => [...runtime, envFile, 'file.mjs']),
     [...flagged, envFile, ...preload('preload.js'), 'plain.mjs'],
