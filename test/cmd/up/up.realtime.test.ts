@@ -230,7 +230,9 @@ test('with regions, up sets the placement, and digits cut a region off and recon
   expect(setPlacement.mock.calls).toEqual([
     [{ leaderRegions: regions, readLeaseRegions: regions, force: true }],
   ]);
-  expect(run.io.stdout).toContain(`PATH=http://127.0.0.1:${Number(basePort) + 20}\n`);
+  expect(readFileSync(join(directory, 'data', 'kvorum.env'), 'utf8')).toContain(
+    `PATH=http://127.0.0.1:${Number(basePort) + 20}\n`,
+  );
   run.press('4');
   run.press('3');
   await run.sees('cut asia off from the other regions; press 3 to reconnect it');
