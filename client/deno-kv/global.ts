@@ -20,8 +20,11 @@ const defined = Symbol.for('kvorum.global');
 
 /** Whether any copy of the client has defined the global. */
 export function hasGlobal(): boolean {
-  const { get = {} }: { get?: object } = Object.getOwnPropertyDescriptor(globalThis, 'Deno') ?? {};
-  return defined in get;
+  const getter: unknown = Reflect.get(
+    Object.getOwnPropertyDescriptor(globalThis, 'Deno') ?? {},
+    'get',
+  );
+  return typeof getter === 'function' && defined in getter;
 }
 
 export function defineGlobal(replaced: object = {}): void {
