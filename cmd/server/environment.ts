@@ -1,5 +1,6 @@
 /** Works out the node's file of variables: the credentials of the backup's store, and the URLs of the alarms. */
 import { parseEnv } from 'node:util';
+import { parseWebhook } from '../alarms/webhook.ts';
 import type { CommandIo } from '../common/command-io.ts';
 import { withVariables } from '../common/env-file.ts';
 import { UsageError } from '../common/errors.ts';
@@ -28,9 +29,7 @@ export async function updateEnvironment(
   for (const option of ['alert', 'ping'] as const) {
     const url = options[option];
     if (url === undefined) continue;
-    // The URL is a secret, so the message does not quote it.
-    if (url !== false && !/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
-      throw new UsageError(`--${option} needs a URL that begins with https:// or http://`);
+    if (url !== false) parseWebhook(`--${option}`, url);
     changes[alarmVariables[option]] = url || undefined;
   }
   const hasStore = Object.keys(parseEnv(before)).some((name) => name.startsWith('AWS_'));
