@@ -17,9 +17,8 @@ import {
 import type { RestorePlan, Store } from '../../storage/backup/index.ts';
 import { planGoal, sourceOfPlan } from '../../storage/backup/restore/index.ts';
 import type { SourceOptions } from '../../storage/backup/restore/index.ts';
-import { backupOf } from '../../tools/doctor/index.ts';
+import { backupOf, type RestoreRecord } from '../../tools/doctor/index.ts';
 import { checkerOf, expectCheck, saveRecord } from '../alarms/restore-record.ts';
-import type { RestoreRecord } from '../alarms/restore-record.ts';
 import { findCluster } from '../cluster/status.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';

@@ -17,9 +17,9 @@ export const s3Endpoint = `AWS_ENDPOINT_URL=http://${s3Address}`;
 export const install = 'sh kvorum-cluster/install.sh';
 
 /** A here-document belongs to its command. Each part of a list or pipeline counts, and a loop cannot be counted. */
-export function countCommands(script: string): number {
-  if (/\bdone\b/.test(script)) return Infinity;
-  return script
+export function countCommands(text: string): number {
+  if (/\bdone\b/.test(text)) return Infinity;
+  return text
     .replaceAll(/<<END\n.*?^END$/gms, '')
     .split(/[\n;&|]+/)
     .filter((part) => part.trim() !== '').length;

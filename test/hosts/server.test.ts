@@ -80,7 +80,7 @@ async function onServer(script, host = 'node1') {
 
 async function mustOnServer(script, host) {
   const { code, output } = await onServer(script, host);
-  expect(code, output).toBe(0);
+  if (code !== 0) throw new Error(`exit code ${code} of:\n${script}\n${output}`);
   return output;
 }
 
@@ -199,6 +199,7 @@ test('after a loss of power, everything starts by itself', async () => {
   await hosts.power('boot', 'node1');
   sampleMemory();
   await expectAllNotes();
+  expect(await hosts.must('systemctl is-active kvorum-doctor.timer', 'node1')).toBe('active\n');
 });
 
 test('a newer archive upgrades the node', async () => {
@@ -299,4 +300,5 @@ test("without the first host, a program with that host's two variables starts an
   await startApp('node2');
   await hosts.must('echo node2.example > target');
   await expectAllNotes();
+  expect((await onServer('sudo kvorum doctor', 'node2')).output).toMatch(/^CRITICAL .*n1/m);
 });

@@ -25,6 +25,7 @@ export { checkFailedJobs } from './checks/failed-jobs.ts';
 export { checkGroups } from './checks/groups.ts';
 export { checkHeldJobs, describeHeldJobs, releaseCommandOf } from './checks/held-jobs.ts';
 export type { HeldJobs } from './checks/held-jobs.ts';
+export { checkRestore, type RestoreRecord } from './checks/restore.ts';
 export { checkSchedules } from './checks/schedules.ts';
 export { diagnoseGroups } from './diagnose-groups.ts';
 export { bySeverity, diagnose } from './diagnose.ts';

@@ -5,6 +5,8 @@ import { FakeIo } from '../fake-io.ts';
 
 const keys = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'a/b+c' };
 
+const update = (before, options) => updateEnvironment(before, options, new FakeIo());
+
 async function withFile(content, before = '') {
   const io = new FakeIo();
   io.files.set('keys', content);
@@ -37,7 +39,6 @@ test('a new key drops the old session token, and keeps the other variables', asy
 });
 
 test('an alarm is set, kept and removed, and is no variable of the node', async () => {
-  const update = (before, options) => updateEnvironment(before, options, new FakeIo());
   const both = await update('A=1\n', { alert: 'https://a.example/#1', ping: 'http://b.example' });
   expect(nodeVariablesOf(both)).toEqual({ A: '1' });
   expect(await update(both, { ping: false })).toBe(
