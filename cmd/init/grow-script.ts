@@ -4,11 +4,11 @@ import { defaultPorts as ports, hostDirectory as config } from '../config/settin
 export const startSecondsMax = 120;
 
 /** The slow step comes first, so that the programs of the first host are cut off only briefly. */
-export const growFunctions = `# Copies a file of the chosen node's host into this directory.
+export const growFunctions = `# Copies a file of the chosen node's host to $fetched.
 fetch_file() {
+  fetched=$here/$1.tmp
   lines=$(on_host show $1 < /dev/null) || fail "cannot read ${config}/$1 on $host; no host was changed"
-  (umask 077; printf '%s\\n' "$lines" | sed -n 's/^=//p' > "$here/$1.tmp")
-  if [ -s "$here/$1.tmp" ]; then mv -f "$here/$1.tmp" "$here/$1"; else rm "$here/$1.tmp"; fi
+  printf '%s\\n' "$lines" | sed -n 's/^=//p' > "$fetched"
 }
 is_voter() { has_row 'leader|follower' 'ok|disk slow'; }
 grow_cluster() {
@@ -17,12 +17,18 @@ grow_cluster() {
     fail "kvorum setup has installed no node on the first host; nothing was changed. Name that server first in kvorum init"
   if [ -n "$single" ]; then
     choose "$single"
+    umask 077
     for file in admin-token metrics-token; do
       fetch_file $file
+      if [ -s "$fetched" ]; then mv -f "$fetched" "$here/$file"; else rm "$fetched"; fi
       for each in $nodes; do cp "$here/$file" "$here/nodes/$each/"; done
     done
-    # The new nodes need the credentials of the backup's store, and the URLs of the alarms.
-    [ -f "$here/environment" ] || fetch_file environment
+    # The new hosts need the store's credentials. Without the URLs of the alarms, nobody would send a message.
+    fetch_file environment
+    touch "$here/environment"
+    awk -F = 'own { has[$1] } own || !($1 in has)' own=1 "$here/environment" own=0 "$fetched" > "$fetched.all"
+    mv -f "$fetched.all" "$here/environment"
+    rm "$fetched"
   fi
   # Then no new node can begin an empty cluster.
   record_members

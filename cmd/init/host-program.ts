@@ -290,7 +290,12 @@ case $step in
   (pid)
     read_unit MainPID ;;
   (make-directory)
-    [ -e "$3" ] || install -d -m 700 -o kvorum -g kvorum "$3" ;;
+    if [ ! -e "$3" ] || { [ -d "$3" ] && ! ls -A "$3" | grep -Fxvq lost+found; }; then
+      install -d -m 700 -o kvorum -g kvorum "$3"
+    elif ! runuser -u kvorum -- test -w "$3"; then
+      echo "the user kvorum cannot write to $3; choose a new directory in it, or run chown -R kvorum: on it" >&2
+      exit 1
+    fi ;;
 ${restoreSteps}
 ${growSteps}
   (log)

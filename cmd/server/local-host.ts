@@ -17,6 +17,12 @@ import { findManual } from '../manual/directory.ts';
 type Variables = Readonly<Record<string, string | undefined>>;
 type Outcome = { readonly code: number | null; readonly out: string; readonly errors: string };
 
+/** Every user can read the copy in /opt, so it must not get a secret that someone has saved in the unpacked folder. */
+const archiveEntries = [
+  ...'bin deploy dist docs examples node_modules runtime package.json'.split(' '),
+  ...'CHANGELOG.md LICENSE LICENSES.txt README.md SECURITY.md'.split(' '),
+];
+
 export function setupError(message: string): CommandError {
   return new CommandError(message, { exitCode: exitCodes.otherError, code: 'SETUP_FAILED' });
 }
@@ -65,15 +71,15 @@ export class LocalHost {
   async unpack(): Promise<string> {
     if (/^\/opt\/kvorum-[\w.-]+$/.test(this.#root)) return this.#root;
     const release = releaseName();
-    const rename = `--transform=s,^[.],${release},S`;
-    return await this.#withTar(this.#root, [rename], 'unpack', [release, '']);
+    const words = [`--transform=s,^,${release}/,S`, ...archiveEntries];
+    return await this.#withTar(this.#root, words, 'unpack', [release, '']);
   }
 
   /** Gives the step `files` what install.sh sends from the directory of `kvorum init`. */
   async installFiles(files: Files, mode: 'install' | 'restore'): Promise<void> {
     using staging = mkdtempDisposableSync(join(tmpdir(), 'kvorum-setup-'));
     new SetupDirectory(staging.path, this.#io).create('.', files);
-    await this.#withTar(staging.path, [], 'files', [mode]);
+    await this.#withTar(staging.path, ['.'], 'files', [mode]);
   }
 
   /** Runs a command of this release. With sudo, such a command finds the node by itself. */
@@ -84,17 +90,18 @@ export class LocalHost {
   /** As `kvorum`, but returns the output, or throws with `failure` and the command's message. */
   async require(args: readonly string[], failure: string): Promise<string> {
     const { code, out, errors } = await this.kvorum(args);
-    if (code !== exitCodes.done) throw setupError(`${failure}: ${messageOf(errors)}`);
+    if (code !== exitCodes.done) throw setupError(`${messageOf(errors)}\n${failure}`);
+    for (const warning of errors.match(/^warning: .*\n/gm) ?? []) this.#io.writeError(warning);
     return out;
   }
 
   async #withTar(
     folder: string,
-    flags: readonly string[],
+    words: readonly string[],
     step: string,
     args: readonly string[],
   ): Promise<string> {
-    const tar = spawn('tar', ['-cf', '-', '-C', folder, ...flags, '.'], {
+    const tar = spawn('tar', ['-cf', '-', '-C', folder, ...words], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const closed: Promise<unknown[]> = once(tar, 'exit');

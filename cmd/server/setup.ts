@@ -3,6 +3,8 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
+import { isDeepStrictEqual } from 'node:util';
+import { typedWord } from '../../base/typed-word.ts';
 import { fileTokenLabels, idOfSharedToken } from '../../storage/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
 import { generateToken, hashToken, readTokenFile, type RandomBytes } from '../access-token.ts';
@@ -61,6 +63,10 @@ export async function setUpServer(options: ServerOptions, deps: ServerDeps): Pro
     throw new UsageError(
       `${target} already holds backups; nothing was changed. Add --restore to get their data back, or choose another prefix for a new, empty database`,
     );
+  if (!isNew && !isDeepStrictEqual(variables, nodeVariablesOf(before))) {
+    const next = target ?? (await readStatus(host))?.backup?.target;
+    if (next) await holdsBackup(host, next, variables);
+  }
 
   const say = async (line: string): Promise<void> => await io.writeOut(`${line}\n`);
   const folder = await host.unpack();
@@ -75,11 +81,11 @@ export async function setUpServer(options: ServerOptions, deps: ServerDeps): Pro
   else if (!isNew) await restartIfChanged(host, { folder, variables }, say);
   await host.step('start', [folder]);
   const { backup } = await awaitNode(host);
-  const backupLine = await setBackup(host, { target, backup, keys: options.encryptTo ?? [] });
   if (source !== undefined) {
     await revokeOldAdminTokens(host, io);
     await host.step('after-restore');
   }
+  const backupLine = await setBackup(host, { target, backup, keys: options.encryptTo ?? [] });
 
   await say(`The node runs ${releaseName()} on 127.0.0.1:${defaultPorts.http}. ${backupLine}`);
   if (!/^KVORUM_(?:ALERT|PING)_URL=/m.test(environment))
@@ -113,6 +119,12 @@ async function requireFittingHost(
   if (target === undefined && (isNew || source !== undefined))
     throw new UsageError(
       'give --backup s3://BUCKET/PREFIX, or --no-backup to accept that the loss of this host loses the data',
+    );
+  // The node's unit has its own temporary directories, which end with the node, and cannot write to the others.
+  const unfit = /^\/(?:tmp|var\/tmp|run|dev|home|root|usr|boot|etc)(?=\/|$)/.exec(target || '');
+  if (unfit !== null)
+    throw new UsageError(
+      `the node cannot keep backups under ${unfit[0]}; use S3, or another disk, such as /mnt/backups`,
     );
   if (source === undefined && existsSync(restoringFile))
     throw new UsageError('a restore has not finished on this host; repeat it, with --restore');
@@ -199,7 +211,8 @@ async function restore(
 
 /** The lost host's disk may be in other hands. */
 async function revokeOldAdminTokens(host: LocalHost, io: CommandIo): Promise<void> {
-  const failure = 'the data is restored, but the old admin token is not revoked';
+  const failure =
+    'The data is restored, but the old admin token is not revoked. Run the same command again';
   type Token = { readonly id: string; readonly label: string };
   // oxlint-disable-next-line typescript/no-unsafe-assignment -- the output of this same release
   const tokens: readonly Token[] = JSON.parse(
@@ -259,13 +272,17 @@ async function setBackup(
   plan: { target: string | false | undefined; backup: Backup; keys: readonly string[] },
 ): Promise<string> {
   const { target, backup, keys } = plan;
-  const change = (...args: readonly string[]): Promise<string> =>
-    host.require(['backup', ...args], 'the node runs, but its backup was not changed');
-  if (target === false && backup !== null) await change('stop');
-  if (target && (target !== backup?.target || keys.length > 0))
-    await change('start', target, ...keys.map((key) => `--encrypt-to=${key}`));
+  if (target === false && backup !== null)
+    await host.require(['backup', 'stop'], 'The node runs, but its backup was not stopped');
   const current = target ?? backup?.target;
-  if (!current) return 'It takes no backups.';
+  if (!current) return 'It takes no backups, so doctor warns, and no ping is sent.';
+  // An old restorable point does not show that the backup still works.
+  const isUnchanged = current === backup?.target && keys.length === 0;
+  const flags = isUnchanged ? ['--dry-run'] : keys.map((key) => `--encrypt-to=${key}`);
+  await host.require(
+    ['backup', 'start', current, ...flags],
+    `The node runs, but cannot back up. Correct the cause, and run sudo kvorum setup --backup ${typedWord(current)}`,
+  );
   const point = await poll(
     async () => (await readStatus(host))?.backup?.restorable ?? undefined,
     backupWait,

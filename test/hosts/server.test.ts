@@ -137,6 +137,7 @@ test('setup refuses what it cannot do, and changes nothing', async () => {
     [`sudo ${setup} --backup s3://backups/kv < /dev/null`, 'with --credentials'],
     [`sudo ${setup} --backup s3://backups/kv --credentials wrong`, 'cannot read s3://backups/kv'],
     [`sudo ${setup} --backup /mnt/none --restore`, '/mnt/none holds no backup'],
+    [`sudo ${setup} --backup /var/tmp/kv`, 'cannot keep backups under /var/tmp'],
   ])
     expect((await onServer(command)).output).toMatch(new RegExp(`^error: .*${message}`, 'm'));
   expect(await hosts.must('ls /opt; ls /etc | grep kvorum || true', 'node1')).toBe('');
@@ -145,6 +146,7 @@ test('setup refuses what it cannot do, and changes nothing', async () => {
 test('the commands of the guide end with a response over HTTPS, on a host without Node.js', async () => {
   sampleMemory();
   expect((await hosts.run('command -v node', 'node1')).code).not.toBe(0);
+  await mustOnServer(`umask 077; echo ${secret} > ${release}/saved-by-the-user`);
   const output = await mustOnServer(install);
   expect(output).toContain('It backs up to s3://backups/kv');
   expect(output).not.toContain(secret);
@@ -173,7 +175,7 @@ test('no other host reaches the node, and no other user reads its data or a toke
     'DENO_KV_ACCESS_TOKEN=.[A-Za-z0-9_-]\\{43\\}',
     token.trim(),
   ];
-  const search = `grep -rls ${words.map((word) => `-e "${word}"`).join(' ')} /etc /var/lib /var/log /var/tmp /home /run /tmp /proc/[0-9]*/environ`;
+  const search = `grep -rls ${words.map((word) => `-e "${word}"`).join(' ')} /etc /var/lib /var/log /var/tmp /home /run /tmp /opt/*/saved* /proc/[0-9]*/environ`;
   expect((await asOther(search)).output).toBe('');
   const found = await hosts.must(`${search} || true`, 'node1');
   for (const path of ['/etc/kvorum/environment', '/var/lib/kvorum/', '/home/ubuntu/shop/.env'])
@@ -188,10 +190,21 @@ test('no other host reaches the node, and no other user reads its data or a toke
   expect(await hosts.must('kvorum members', 'node1')).not.toContain('n9');
 });
 
-test('a second run of setup restarts nothing', async () => {
+test('a second run of setup restarts nothing, and keeps credentials that work', async () => {
   const before = await nodeProcess();
+  const { output } = await onServer('sudo kvorum setup --credentials wrong');
+  expect(output).toContain('so nothing was changed');
   await mustOnServer(`${install.split('\n')[1]}\nsudo kvorum setup`);
   expect(await nodeProcess()).toBe(before);
+});
+
+test('the backup moves to an empty mount point, and back', async () => {
+  await hosts.must('mkdir -p /mnt/disk/lost+found /mnt/used/file', 'node1');
+  expect((await onServer('sudo kvorum setup --backup /mnt/used')).output).toContain('chown');
+  expect(await mustOnServer('sudo kvorum setup --backup /mnt/disk')).toContain('It backs up to');
+  expect(await mustOnServer('sudo kvorum setup --backup s3://backups/kv')).toContain(
+    'It backs up to',
+  );
 });
 
 test('after a loss of power, everything starts by itself', async () => {
@@ -266,6 +279,9 @@ test('after a wipe, the restore brings back every write up to the last shipment'
   const forgotten = await onServer(restore.replace(' --restore', ''));
   expect(forgotten.output).toContain('already holds backups');
   expect(await mustOnServer(restore.replace(/^tar.*/, ''))).toContain('It backs up to');
+  expect((await hosts.must('kvorum token list', 'node1')).match(/admin token file/g)).toHaveLength(
+    1,
+  );
   await startApp();
   await expectAllNotes();
   await mustOnServer('sudo kvorum doctor');
@@ -280,12 +296,17 @@ test('the server grows to three hosts, with its data, tokens and backup', async 
   await hosts.must('echo "slow-request-threshold: 2s" >> /etc/kvorum/kvorum.yaml', 'node1');
   const [grow, reconnect] = blocksOf('grow-to-three-hosts');
   const [init, script] = grow.split('\n');
-  await hosts.must(init);
+  await hosts.must(`${init}; printf AWS_REGION=eu-central-1 > kvorum-cluster/environment`);
   expect((await hosts.run(script.replace(' --grow', ''))).output).toContain('use --grow');
   expect(await hosts.must(script)).toContain('The cluster is healthy.');
   await mustOnServer(reconnect);
   await expectAllNotes();
   expect(await readTokens()).toBe(tokens);
+  const variables = await hosts.must('cat /etc/kvorum/environment', 'node3');
+  expect(variables.match(/^(?:AWS_REGION=.*|KVORUM_ALERT_URL)/gm)).toEqual([
+    'AWS_REGION=eu-central-1',
+    'KVORUM_ALERT_URL',
+  ]);
   expect(await hosts.must('cat /etc/kvorum/kvorum.yaml', 'node1')).toContain('threshold: 2s');
   expect((await onServer('sudo kvorum setup')).output).toContain('use install.sh --upgrade');
   await hosts.must('. kvorum-cluster/env.sh; kvorum backup start s3://backups/kv --dry-run');

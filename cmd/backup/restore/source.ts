@@ -219,7 +219,9 @@ export function chooseCluster(
   const newest = new Map<string, number>();
   for (const { clusterId, last } of objects)
     newest.set(clusterId, Math.max(newest.get(clusterId) ?? 0, last.time));
+  // After a restore, whoever takes the first id must not get the data from before that restore.
   const lines = [...newest]
+    .toSorted((a, b) => (groups.size > 0 ? 0 : b[1] - a[1]))
     .map(([id, time]) => `\n  ${id}${groupToText(groups.get(id))}, up to ${formatTime(time)}`)
     .join('');
   if (count === 0 && group !== undefined)
