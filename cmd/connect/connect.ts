@@ -48,7 +48,7 @@ export async function connect(
   const isNewDatabase = await createIfMissing(context, database);
   const oldToken = variablesIn(old?.text ?? '')[tokenVariable];
   const target = { endpoints, timeoutMs, database, tls };
-  const isNewToken = !(await isAccepted({ ...target, token: oldToken }, openClient));
+  const isNewToken = !(await mayKeep({ ...target, token: oldToken }, openClient));
   const token = isNewToken ? generateToken(randomBytes) : undefined;
   const text = editEnvFile(old?.text ?? '', url + fragment, token);
 
@@ -150,19 +150,26 @@ async function createIfMissing(context: Context, name: string): Promise<boolean>
   return true;
 }
 
-/** Only a refusal counts. An outage must not replace a token. */
-async function isAccepted(options: KvorumClientOptions, openClient: OpenClient): Promise<boolean> {
+/** An outage must not replace a token. An admin token is replaced, because it would give the program every database. */
+async function mayKeep(options: KvorumClientOptions, openClient: OpenClient): Promise<boolean> {
   if (findTokenProblem(typeof options.token === 'string' ? options.token : '') !== undefined)
     return false;
   const client = openClient(options);
   try {
-    await askIsReadOnly(client);
+    if (!(await isAccepted(askIsReadOnly(client)))) return false;
+    return !(await isAccepted(client.catalog.databases({ limit: 1 })));
+  } finally {
+    client.close();
+  }
+}
+
+async function isAccepted(call: Promise<unknown>): Promise<boolean> {
+  try {
+    await call;
     return true;
   } catch (error) {
     if (refusals.has(codeOf(error))) return false;
     throw error;
-  } finally {
-    client.close();
   }
 }
 

@@ -146,6 +146,11 @@ describe('connect', () => {
     expect(variablesOf(app)['DENO_KV_ACCESS_TOKEN']).not.toBe(token);
   });
 
+  test('replaces an admin token', async () => {
+    const app = await connected({ '.env': 'DENO_KV_ACCESS_TOKEN=the-token-of-the-operator\n' });
+    expect(variablesOf(app)['DENO_KV_ACCESS_TOKEN']).toMatch(/^[\w-]{43}$/);
+  });
+
   test('warns of variables that win over the new ones', async () => {
     const app = project({ '.env': 'KVORUM_ENDPOINT=old.example:4513\n' });
     const { stderr } = await connect(app, 'warned', { ...admin, DENO_KV_DEFAULT_PATH: 'old' });
