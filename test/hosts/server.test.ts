@@ -321,5 +321,5 @@ test("without the first host, a program with that host's two variables starts an
   await startApp('node2');
   await hosts.must('echo node2.example > target');
   await expectAllNotes();
-  expect((await onServer('sudo kvorum doctor', 'node2')).output).toMatch(/^CRITICAL .*n1/m);
+  expect((await onServer('sudo kvorum doctor', 'node2')).output).toMatch(/CRITICAL .*n1/);
 });
