@@ -31,4 +31,10 @@ export const featureVersions = {
   heldCopies: 7,
   /** A small blob has no grace period, and a closing database ends that of the other blobs. */
   smallBlobs: 7,
+  /** The change log stores the time of each commit. */
+  changeTimes: 7,
+  /** A commit can require that no other has written its keys since a versionstamp. */
+  untouchedChecks: 7,
+  /** A schedule keeps its last runs, and can be run at once. */
+  scheduleRuns: 7,
 } as const;

@@ -8,7 +8,7 @@ const forms = {
   value: /^values?$/,
   message: /^payload$/,
   operand: /^sum_(?:min|max)$/,
-  versionstamp: /versionstamp$|^since$|^released_views$/,
+  versionstamp: /versionstamp$|since$|^released_views$/,
   text: /^(?:idempotency|deduplication)_key$/,
 };
 /** The `bytes` fields that stay bytes: cursors, ids of messages and deliveries, the chunks of blobs, and import records. */
