@@ -301,6 +301,14 @@ Examples:
   kvorum kv count
   kvorum kv count users/`;
 
+export const sizeHelp = `
+Reads every entry under the prefix. A size counts keys, values and blobs, before compression, and without indexes or
+queued messages. After Ctrl-C or a failure, the command prints what it has counted, and where it stopped.
+
+Examples:
+  kvorum kv size
+  kvorum kv size photos/ --limit 100 --output json`;
+
 export const setHelp = `
 An entry never expires early, and is removed within about a second of its expiry time. A time in the past is
 refused. Standard input must be UTF-8 or UTF-16, except with --type file.

@@ -23,6 +23,7 @@ const readOnlyCommands: ReadonlySet<string> = new Set([
   'kv count',
   'kv get',
   'kv list',
+  'kv size',
   'kv watch',
   'kv watch-list',
   'members',

@@ -4,15 +4,20 @@ import type { Run } from '../common/context.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { countHelp, getHelp, keyHelp, listHelp, watchHelp, watchListHelp } from '../help.ts';
 import { UsageError } from '../common/errors.ts';
+import { browseCommands } from './browse-commands.ts';
 import { kvChanges, kvCount, kvGet, kvList, kvWatch, kvWatchList } from './kv-reads.ts';
 import type { ChangesSelection, PageSelection, Selection } from './kv-reads.ts';
-import type { RawRange } from './range-syntax.ts';
+import { choosePrefix } from './range-syntax.ts';
 import { withReadOptions, parseReadOptions, type RawReadOptions } from './read-options.ts';
 import { writeCommands, type KvDeps } from './write-commands.ts';
 
 export function kvCommand(run: Run, deps: KvDeps): Command {
   const kv = new Command('kv').description('read and write entries').addHelpText('after', keyHelp);
-  for (const command of [...readCommands(run), ...writeCommands(run, deps)]) {
+  for (const command of [
+    ...readCommands(run),
+    ...browseCommands(run),
+    ...writeCommands(run, deps),
+  ]) {
     kv.addCommand(command);
   }
   return kv;
@@ -123,11 +128,6 @@ function interruptible(): { readonly signal: AbortSignal; readonly onInterrupt: 
       return exitCodes.interrupted;
     },
   };
-}
-
-function choosePrefix(argument: string | undefined, { prefix }: RawRange): string | undefined {
-  if (argument === undefined || prefix === undefined) return argument ?? prefix;
-  throw new UsageError('give the prefix either as an argument or with --prefix');
 }
 
 function toSelection(argument: string | undefined, raw: RawSelection): Selection {

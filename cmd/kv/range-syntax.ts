@@ -23,6 +23,14 @@ export function mapRange<T, U>(
   };
 }
 
+export function choosePrefix(
+  argument: string | undefined,
+  { prefix }: RawRange,
+): string | undefined {
+  if (argument === undefined || prefix === undefined) return argument ?? prefix;
+  throw new UsageError('give the prefix either as an argument or with --prefix');
+}
+
 export function parseRange(raw: RawRange): PartsRange {
   if (raw.prefix !== undefined && raw.start !== undefined && raw.end !== undefined) {
     throw new UsageError('a prefix can be combined with --start or --end, but not with both');

@@ -4,6 +4,7 @@
  */
 import type { KvorumClient } from '../../../../client/core/index.ts';
 import { encodeCursor, encodeKey } from '../../../../api/model/index.ts';
+import { childOf } from '../../../browse/index.ts';
 import { pageRows } from '../search/types.ts';
 import { previewEntry, readEntries } from './entries.ts';
 import { append, describePart, partsOf, pathOf, readPrefix, startingAt } from './keys.ts';
@@ -77,7 +78,7 @@ async function scan(
     let isInFolder = false;
     for (const key of keys) {
       let child = children.at(-1);
-      const found = childOf(prefix, key);
+      const found = describeChild(prefix, childOf(prefix, key));
       if (child?.part.segment !== found.part.segment) {
         if (children.length === count) return { children, beyond: found };
         child = found;
@@ -95,10 +96,9 @@ async function scan(
   }
 }
 
-function childOf(prefix: Uint8Array, key: Uint8Array): Child {
+function describeChild(prefix: Uint8Array, key: Uint8Array): Child {
   const [part = ''] = partsOf(key.subarray(prefix.length));
-  const end = prefix.length + encodeKey([part]).length;
-  return { key: key.subarray(0, end), part: describePart(part), isEntry: false, isFolder: false };
+  return { key, part: describePart(part), isEntry: false, isFolder: false };
 }
 
 /** Prefers an entry to a folder, unless `text` ends with a slash. An absent key is shown among its neighbors. */
