@@ -1,14 +1,8 @@
-/** Reads `--at`: a versionstamp, or a moment as people name it soon after a mistake. */
+/** Reads `--at`. */
 import type { Goal } from '../../../storage/backup/restore/index.ts';
 import { parseDuration } from '../../input/duration.ts';
-import { localOffsetAt, parseMoment } from '../../input/moment.ts';
-import type { Moment } from '../../input/moment.ts';
 import type { Parsed } from '../../input/parsed.ts';
-import { parseTime } from '../../input/time.ts';
-
-const dateAlone = /^(?:19|20)\d\d[-/]?\d\d[-/]?\d\d$/;
-const forms =
-  'a versionstamp, or a time such as 14:03, "yesterday 2pm", "10m ago" or 2030-01-31T14:03:00Z';
+import { parsePastPoint } from '../../input/past-point.ts';
 
 /** Calls `warn` if the user may have meant another moment. */
 export function parseGoal(
@@ -17,49 +11,11 @@ export function parseGoal(
   warn?: (text: string) => void,
 ): Parsed<Goal> {
   if (given === undefined) return { value: { kind: 'end' } };
-  const text = given.trim();
-  if (/^[\da-f]{20}$/i.test(text)) {
-    const [index, order] = [text.slice(0, 16), text.slice(16)].map((hex) =>
-      Number.parseInt(hex, 16),
-    );
-    if (index === undefined || order === undefined || !Number.isSafeInteger(index))
-      return { problem: `"${text}" is not a versionstamp of a Kvorum cluster` };
-    return { value: { kind: 'versionstamp', index, order } };
-  }
-  const moment = parseAnyTime(text, now);
-  if ('problem' in moment) return moment;
-  const { time, doubt } = moment.value;
-  // Beyond this, `Date` cannot print it.
-  if (Math.abs(time) > 8e15) return { problem: `"${text}" is not ${forms}` };
-  if (doubt !== undefined) {
-    warn?.(
-      `--at "${text}" ${doubt}; using ${new Date(time).toISOString()}. For another moment, give a time with a zone`,
-    );
-  }
-  return { value: { kind: 'time', time } };
-}
-
-function parseAnyTime(text: string, now: number): Parsed<Moment> {
-  const [, ago] = /^(.+?)\s+ago$/i.exec(text) ?? [];
-  if (ago !== undefined) {
-    const duration = parseDuration(ago);
-    return 'problem' in duration ? duration : { value: { time: now - duration.value } };
-  }
-  const moment = parseMoment(text, now);
-  if (moment !== undefined) return moment;
-  if (/:\d\d\s*(?:[ap]m\s+)?(?!gmt)[a-z]{2,3}t$/i.test(text))
-    return {
-      problem: `"${text}" has a zone name, which can be ambiguous; use an offset such as +01:00`,
-    };
-  if (/^\d{4}[-/]|^\d\d?[-/.]\d\d?[-/.]\d|^@?\d{8,13}(?:\.\d+|T.*)?$/i.test(text)) {
-    const parsed = parseTime(text);
-    if ('problem' in parsed) return parsed;
-    const time = parsed.value;
-    const differs = dateAlone.test(text) && localOffsetAt(time) !== 0;
-    return {
-      value: differs ? { time, doubt: 'means midnight in UTC, not in local time' } : { time },
-    };
-  }
-  const isDuration = 'value' in parseDuration(text);
-  return { problem: isDuration ? `write "${text} ago"` : `"${text}" is not ${forms}` };
+  // "At 2h" could be two o'clock.
+  if ('value' in parseDuration(given)) return { problem: `write "${given.trim()} ago"` };
+  const point = parsePastPoint(given, now, (text) => warn?.(`--at ${text}`));
+  if ('problem' in point) return point;
+  if (point.value.kind === 'time') return { value: point.value };
+  const { kind, index, order } = point.value;
+  return { value: { kind, index, order } };
 }
