@@ -30,7 +30,12 @@ import { Reads, type ListOptions, type ReadOptions } from './reads.ts';
 import { Router, type CallOptions, type RetryPolicy, type RouterDeps } from './router.ts';
 import { SeenCommits } from './streams/seen-commits.ts';
 import { ClientSession, SessionAttempts, type SessionCalls } from './session.ts';
-import { followChanges, type ChangesEvent, type KeyRange } from './streams/changes.ts';
+import {
+  followChanges,
+  type ChangesEvent,
+  type ChangesSpan,
+  type KeyRange,
+} from './streams/changes.ts';
 import { watchPages, type WatchedPage, type WatchListOptions } from './streams/watch-list.ts';
 import type { IWatchListRequest } from '../../protos/gen/kv.ts';
 import { watchKeys, type WatchOptions } from './streams/watch.ts';
@@ -212,12 +217,12 @@ export class CoreClient {
   }
 
   /**
-   * Yields every commit that changes `range`, in order, after `since` or from now on. No commit is lost or repeated
+   * Yields every commit that changes `range`, in order, after `since`, from `sinceMs` or from now on. No commit is lost or repeated
    * unless a resync event says so. Fails over, ends and rejects like `watch`.
    */
   changes(
     range: KeyRange,
-    options: CallOptions & { readonly since?: Uint8Array; readonly rangeDeletes?: boolean } = {},
+    options: CallOptions & ChangesSpan = {},
   ): AsyncGenerator<ChangesEvent, void, undefined> {
     const { timeoutMs = this.#timeoutMs } = options;
     const feed = { ...options, range, timeoutMs, seen: this.seen };

@@ -9,7 +9,7 @@ import {
 import type { LogIndex } from '../../base/brand.ts';
 import * as wire from '../../protos/gen/kv.ts';
 import { decodeRecord, recordExpiresAt, type CommittedChanges } from '../../storage/index.ts';
-import type { ChangeStreamEvent, ResyncReason } from '../../service/index.ts';
+import type { ChangeStreamEvent, ResyncReason, RetainedChanges } from '../../service/index.ts';
 import { InvalidRequestError, versionstampBytes } from '../../api/index.ts';
 import { encodeReadAt, encodeValue } from './kv-codec.ts';
 import { decodeRange } from './list-codec.ts';
@@ -21,8 +21,10 @@ export type ChangesCall = {
   readonly start: Uint8Array;
   /** Exclusive. */
   readonly end: Uint8Array;
-  /** Undefined: start now. */
+  /** Undefined: start at `sinceMs`, or now. */
   readonly since: Since | undefined;
+  readonly sinceMs: number | undefined;
+  readonly untilNow: boolean;
   readonly rangeDeletes: boolean;
 };
 
@@ -49,8 +51,11 @@ const encodedFrom = new WeakMap<
 /** Throws `InvalidRequestError`. */
 export function decodeChangesRequest(request: wire.ChangesRequest): ChangesCall {
   const { start, end } = decodeRange(request, { reverse: false, cursor: '' });
-  const { since, rangeDeletes } = request;
-  return { start: owned(start), end: owned(end), since: decodeSince(since), rangeDeletes };
+  const { sinceMs, untilNow, rangeDeletes } = request;
+  const since = decodeSince(request.since);
+  if (since !== undefined && sinceMs !== undefined)
+    throw new InvalidRequestError('since and since_ms exclude each other');
+  return { start: owned(start), end: owned(end), since, sinceMs, untilNow, rangeDeletes };
 }
 
 function decodeSince(since: Uint8Array): Since | undefined {
@@ -72,10 +77,11 @@ export function encodeChanges(
   since?: Since,
 ): Uint8Array {
   if (event.kind === 'resync') {
-    const { reason, oldest, newest } = event;
+    const { reason, oldest, oldestMs, newest } = event;
     return ChangesResponse.encode({
       resync: {
         reason: numberByReason[reason],
+        oldestMs,
         ...(oldest > 0 && { oldestVersionstamp: versionstampAt(oldest) }),
         ...(newest > 0 && { readVersionstamp: versionstampAt(newest) }),
       },
@@ -84,7 +90,7 @@ export function encodeChanges(
   const { upTo } = event;
   const commits = event.commits.filter((commit) => !isAlreadySeen(commit, since));
   const [first] = commits;
-  if (first === undefined) return encodeProgress(upTo, stalenessMs, since);
+  if (first === undefined) return encodeProgress(upTo, stalenessMs, since, event.retained);
   const known = encodedFrom.get(first);
   if (known?.count === commits.length && known.upTo === upTo) return known.message;
   const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs: undefined });
@@ -99,12 +105,23 @@ export function encodeProgress(
   upTo: LogIndex,
   stalenessMs: number | undefined,
   since?: Since,
+  retained?: RetainedChanges,
 ): Uint8Array {
   const readAt = encodeReadAt({ appliedIndex: upTo, stalenessMs });
   // Clients resume from this versionstamp, so it must not be below their `since`.
   const isWithin = since !== undefined && since.order > 0 && upTo === since.index;
   const progress = isWithin ? { ...readAt, readVersionstamp: since.versionstamp } : readAt;
-  return ChangesResponse.encode({ progress }).finish();
+  return ChangesResponse.encode({
+    progress: retained ? { retained: encodeRetained(retained), ...progress } : progress,
+  }).finish();
+}
+
+function encodeRetained({ oldest, oldestMs, newest }: RetainedChanges): wire.IRetainedChanges {
+  return {
+    oldestMs,
+    ...(oldest > 0 && { oldestVersionstamp: versionstampAt(oldest) }),
+    ...(newest > 0 && { newestVersionstamp: versionstampAt(newest) }),
+  };
 }
 
 /** The change log is read by whole entries, so the first entry may hold commits that the client already has. */
@@ -114,9 +131,10 @@ function isAlreadySeen({ index, order }: CommittedChanges, since: Since | undefi
 }
 
 function encodeCommit(commit: CommittedChanges): wire.ICommit {
-  const { index, order, changes, deletedRanges = [] } = commit;
+  const { index, order, timeMs, changes, deletedRanges = [] } = commit;
   return {
     versionstamp: order === undefined ? versionstampAt(index) : versionstampWithin(index, order),
+    timeMs,
     deletedRanges: deletedRanges.map(({ start, end }) => ({
       start: Buffer.from(start, 'latin1'),
       end: Buffer.from(end, 'latin1'),

@@ -29,14 +29,14 @@ export class ChangesService {
     this.#read = grantedChanges(deps.changes);
   }
 
-  /** Throws `InvalidRequestError`. A resync ends the stream. */
+  /** Throws `InvalidRequestError`. A resync ends the stream, and so does the last event of `untilNow`. */
   changes(
     request: ChangesRequest,
     { grant, deadline }: LongLivedCall,
     sink: Sink,
   ): LongLivedStream<ChangeStreamEvent> {
     const { gateway } = this.#deps;
-    const { start, end, since, rangeDeletes } = decodeChangesRequest(request);
+    const { start, end, since, sinceMs, untilNow, rangeDeletes } = decodeChangesRequest(request);
     const range = { start, end };
     let reader: ChangesReader | undefined;
     const options = {
@@ -48,6 +48,8 @@ export class ChangesService {
           ...how,
           since: since?.index,
           isWithinEntry: since !== undefined && since.order > 0,
+          sinceMs,
+          untilNow,
           rangeDeletes,
           signal: abort.signal,
         });
@@ -55,7 +57,7 @@ export class ChangesService {
       },
       encoder: {
         encode: (next: ChangeStreamEvent) => encodeChanges(next, gateway.ageMs(), since),
-        isLast: ({ kind }: ChangeStreamEvent) => kind === 'resync',
+        isLast: (next: ChangeStreamEvent) => next.kind === 'resync' || next.isLast === true,
       },
       encodeKeepAlive: () =>
         encodeProgress(reader?.deliveredUpTo ?? asLogIndex(0), gateway.ageMs(), since),

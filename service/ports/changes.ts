@@ -11,6 +11,10 @@ export type ChangesParams = {
   readonly user: string | undefined;
   /** The stream starts after this commit. Undefined starts at the current applied index. */
   readonly since: LogIndex | undefined;
+  /** Instead of `since`: the stream starts with the first commit at or after this log time, or now if there is none. */
+  readonly sinceMs?: number | undefined;
+  /** The stream ends once it has reached the current applied index. It fails unless `isCaughtUp`. */
+  readonly untilNow?: boolean;
   /** The client also has some commits of the entry after `since`. */
   readonly isWithinEntry?: boolean;
   /** The node has applied every write acknowledged before the call, so a later `since` was never issued. */
@@ -24,24 +28,38 @@ export type ChangesParams = {
 /** Why the stream cannot continue: the changes have expired, `since` comes from another history, or see `rangeDeletes`. */
 export type ResyncReason = 'windowPassed' | 'neverReached' | 'rangeDeleted' | 'replaced';
 
+/** A node can serve a database's commits after `oldest`, up to `newest`. */
+export type RetainedChanges = {
+  readonly oldest: LogIndex;
+  /** Those include every commit from this log time on. 0 if the database has had no others. */
+  readonly oldestMs: number;
+  readonly newest: LogIndex;
+};
+
 export type ChangeStreamEvent =
   /** The remaining commits up to `upTo`. An empty list only reports progress. */
   | {
       readonly kind: 'commits';
       readonly commits: readonly CommittedChanges[];
       readonly upTo: LogIndex;
+      /** Only in the first event. */
+      readonly retained?: RetainedChanges;
+      /** With `untilNow`, in the final event. */
+      readonly isLast?: boolean;
     }
   /** The final event. At that moment this node could serve the commits after `oldest`, up to `newest`. */
   | {
       readonly kind: 'resync';
       readonly reason: ResyncReason;
       readonly oldest: LogIndex;
+      /** As in `RetainedChanges`; absent for a range deletion. */
+      readonly oldestMs?: number;
       readonly newest: LogIndex;
     };
 
 export interface ChangesReader {
   /**
-   * Yields the starting position at once, then commits. Ends normally after a resync, on abort, or when the node stops.
+   * Yields the starting position at once, then commits. Ends normally after a resync or the last event, on abort, or when the node stops.
    * Throws the errors of `WatchPort.watch`, and `ChangesOffError`.
    */
   readonly events: AsyncGenerator<ChangeStreamEvent, void, undefined>;

@@ -10,6 +10,7 @@
  *   its position was lost      likewise: versionstamps have jumped over that position (N-10)
  *   its database moves         it fails at the seal, and gets a resync from the next owner, which has no earlier changes
  *   a range is deleted         a resync, after all earlier commits, unless it has asked for range deletions
+ *   it starts at a time        that time becomes a position, or a resync if commits since then may be missing
  *   it is inside an index      it fails, because the log has only stored entries
  *
  * A reader is only a position in the log. It buffers nothing, so a slow one costs no extra memory, and it can neither
@@ -32,12 +33,14 @@ import type {
   ChangesReader,
   ChangeStreamEvent,
   ResyncReason,
+  RetainedChanges,
 } from '../ports/changes.ts';
 import type { Gateway } from '../ports/gateway.ts';
 import {
   ChangesOffError,
   DivergedError,
   InvalidRequestError,
+  NoLeaderError,
   OverloadedError,
   TooStaleError,
   changeReadersMax,
@@ -59,7 +62,7 @@ export type ChangesHubDeps = {
   readonly gateway: Pick<Gateway, 'state' | 'isDiverged' | 'lacksState' | 'reads'>;
   readonly watchedRanges: WatchedRanges;
   readonly changes: () => ChangeReads;
-  readonly catalog: () => Pick<CatalogReads, 'version' | 'slots'>;
+  readonly catalog: () => Pick<CatalogReads, 'version' | 'slots' | 'find'>;
 };
 
 type Reader = {
@@ -69,6 +72,8 @@ type Reader = {
   slots: CatalogReads['slots'];
   /** The log has been read up to this index. */
   position: LogIndex;
+  /** The stream ends once the position has reached this index. */
+  readonly end: number;
   /** Commits up to this index were delivered, and the consumer has requested more. */
   delivered: LogIndex;
   /** How long its last read took, as an estimate for the next. */
@@ -163,15 +168,18 @@ export class ChangesHub implements ChangesPort {
     const since =
       asked.since === undefined ? undefined : asLogIndex(slots.indexAt(database, asked.since));
     const params = { ...asked, since, range: inSlot(asked.range, slots) };
-    const { signal, checkAccess, isCaughtUp } = params;
+    const { signal, checkAccess, isCaughtUp, sinceMs, untilNow = false } = params;
     const begin = this.#requireChangeLog(database);
+    if (untilNow && !isCaughtUp) throw new NoLeaderError();
     if (since !== undefined && since > begin.newest) {
       // Without a read barrier, this node may simply be behind.
       if (!isCaughtUp) throw TooStaleError.notReached();
       yield this.#resync('neverReached', database);
       return;
     }
-    const { reader, close } = this.#open(asked, since ?? begin.newest);
+    const start = sinceMs === undefined ? since : this.#findTime(asked, sinceMs);
+    const end = untilNow ? begin.newest : Infinity;
+    const { reader, close } = this.#open(asked, start ?? begin.newest, end);
     const { waiter } = reader;
     onOpen(reader);
     const recheckAccess = (): void => {
@@ -192,13 +200,22 @@ export class ChangesHub implements ChangesPort {
         yield this.#resync(this.#isForgotten(reader) ? 'windowPassed' : 'neverReached', database);
         return;
       }
+      const retained = this.#retainedOf(database);
+      if (sinceMs !== undefined && sinceMs < retained.oldestMs) {
+        const isReplaced = slots.replacedAt(database) === this.#oldestOf(database);
+        yield this.#resync(isReplaced ? 'replaced' : 'windowPassed', database);
+        return;
+      }
       const first = findUnwantedAtStart(params, begin);
       if (first !== undefined) {
         yield this.#resync('rangeDeleted', database, this.#stampOf(reader, first.index));
         return;
       }
       if (reader.position >= begin.oldest) {
-        yield { kind: 'commits', commits: [], upTo: this.#stampOf(reader, reader.position) };
+        const upTo = this.#stampOf(reader, reader.position);
+        const isLast = reader.position >= end;
+        yield { kind: 'commits', commits: [], upTo, retained, isLast };
+        if (isLast) return;
       }
       while (!signal.aborted && (await this.#whenCalled(reader))) {
         if (waiter.needsAccessCheck) {
@@ -210,7 +227,7 @@ export class ChangesHub implements ChangesPort {
         waiter.isDue = false;
         const next = await this.#readBatch(params, reader);
         const { position } = reader;
-        if (next.kind === 'commits' && next.commits.length === 0) {
+        if (next.kind === 'commits' && next.commits.length === 0 && position < end) {
           reader.delivered = position;
           continue;
         }
@@ -221,7 +238,7 @@ export class ChangesHub implements ChangesPort {
         }
         if (next.kind === 'commits') this.#countReads(reader, next.commits);
         yield next;
-        if (next.kind === 'resync') return;
+        if (next.kind === 'resync' || position >= end) return;
         reader.delivered = position;
       }
     } finally {
@@ -284,7 +301,7 @@ export class ChangesHub implements ChangesPort {
       commits.push(...found.commits);
       characters += found.characters;
       reader.position = found.upTo;
-      if (reader.position === changes.newest || signal.aborted) break;
+      if (reader.position >= Math.min(changes.newest, reader.end) || signal.aborted) break;
       if (characters >= changesMessageBytes) {
         reader.waiter.isDue = true;
         break;
@@ -296,7 +313,8 @@ export class ChangesHub implements ChangesPort {
       // The range had no commits so far, which still counts as progress.
       if (commits.length === 0) reader.delivered = reader.position;
     }
-    return { kind: 'commits', commits, upTo: this.#stampOf(reader, reader.position) };
+    const upTo = this.#stampOf(reader, reader.position);
+    return { kind: 'commits', commits, upTo, isLast: reader.position >= reader.end };
   }
 
   /** Readers of one range that have caught up run in a row, and get the same commits. Their message is encoded once. */
@@ -312,15 +330,40 @@ export class ChangesHub implements ChangesPort {
   }
 
   #resync(reason: ResyncReason, database: DatabaseNumber, from?: LogIndex): ChangeStreamEvent {
-    const { oldest, newest } = this.#requireChangeLog(database);
-    const { slots } = this.#deps.catalog();
-    const first = Math.max(oldest, slots.knownFrom(database));
+    const retained = this.#retainedOf(database);
+    return from === undefined
+      ? { kind: 'resync', reason, ...retained }
+      : { kind: 'resync', reason, oldest: from, newest: retained.newest };
+  }
+
+  #retainedOf(database: DatabaseNumber): RetainedChanges {
+    const changes = this.#requireChangeLog(database);
+    const catalog = this.#deps.catalog();
+    const { slots } = catalog;
+    const oldest = this.#oldestOf(database);
+    const lostMs = changes.timeBoundOf(oldest);
+    // What the log lacks from before a database was created is no gap in that database's history.
+    const isYounger =
+      slots.replacedAt(database) === 0 && (catalog.find(database)?.createdAt ?? 0) > lostMs;
     return {
-      kind: 'resync',
-      reason,
-      oldest: from ?? asLogIndex(slots.stampAt(database, first)),
-      newest: asLogIndex(slots.stampAt(database, newest)),
+      oldest: asLogIndex(slots.stampAt(database, oldest)),
+      oldestMs: oldest === 0 || isYounger ? 0 : lostMs + 1,
+      newest: asLogIndex(slots.stampAt(database, changes.newest)),
     };
+  }
+
+  /** Returns the lowest position from which a reader of the database gets no resync. */
+  #oldestOf(database: DatabaseNumber): LogIndex {
+    const { slots } = this.#deps.catalog();
+    const { oldest } = this.#deps.changes();
+    return asLogIndex(Math.max(oldest, slots.knownFrom(database), slots.replacedAt(database)));
+  }
+
+  #findTime({ range, isCaughtUp }: ChangesParams, timeMs: number): LogIndex {
+    const { gateway, changes } = this.#deps;
+    // A node that is behind would start the feed too early.
+    if (!isCaughtUp && timeMs > gateway.state.now) throw new NoLeaderError();
+    return asLogIndex(Math.max(changes().findTime(timeMs), this.#oldestOf(range.database)));
   }
 
   /** A position never passes a replacement, so a client that resumes on another node learns of it too. */
@@ -377,6 +420,7 @@ export class ChangesHub implements ChangesPort {
   #open(
     { range, user }: ChangesParams,
     position: LogIndex,
+    end: number,
   ): { readonly reader: Reader; readonly close: () => void } {
     const { database } = range;
     if (!this.#readers.hasRoom(database, 1, user)) {
@@ -390,6 +434,7 @@ export class ChangesHub implements ChangesPort {
       waiter: this.#queue.join({ database, user }, 0),
       slots: this.#deps.catalog().slots,
       position,
+      end,
       delivered: position,
       readMs: 0,
     };

@@ -5,6 +5,7 @@
  * Apply is a pure function of state and entry (N-1): no clock, randomness or configuration. It uses "log time", the
  * highest leader timestamp applied so far (N-2). Checkpoint timing affects what is durable, never what is visible.
  */
+import { featureVersions } from '../../api/model/index.ts';
 import type { DatabaseNumber, LogIndex, Term, WallMs } from '../../base/brand.ts';
 import { asLogIndex } from '../../base/brand.ts';
 import { invariant } from '../../base/invariant.ts';
@@ -231,10 +232,14 @@ export class AppliedState {
     // Execute. Until the phase Store, reads see the records from before the entry.
     const now = laterOf(stampedAt, this.#applied.now);
     const writes = this.#writes;
-    const hasStubs = this.clusterVersion >= oldVersions.valueStubs;
+    const { clusterVersion } = this;
+    const hasStubs = clusterVersion >= oldVersions.valueStubs;
     writes.clear(this.hasFormat5, hasStubs ? new ValueChecksums(entry) : undefined);
     const indexes = this.executor.indexes.set;
     if (!this.#counts.isEmpty && !indexes.isEmpty) this.executor.storedPointers = new Map();
+    // A replacement, a move and a load begin a database's history. Each changes the slots, and none is a commit.
+    const slots =
+      command === undefined || command.kind === 'atomic' ? undefined : this.executor.catalog.slots;
     const effects =
       command === undefined
         ? this.#applyRaftEntry(entry, now)
@@ -245,7 +250,10 @@ export class AppliedState {
     // Report. The unreported writes are added afterwards, or change feeds would show them as a client's writes.
     watchers.onReported(writes.keys);
     const areSeparate = command?.kind === 'atomic' && command.areSeparate === true;
-    this.changeLog.onApplied(index, { result, writes, deletedRanges }, areSeparate);
+    const hasTimes = clusterVersion >= featureVersions.changeTimes;
+    const isMarked = slots !== undefined && slots !== this.executor.catalog.slots;
+    const logged = { index, now, hasTimes, isMarked };
+    this.changeLog.onApplied(logged, { result, writes, deletedRanges }, areSeparate);
     if (deletedRanges !== undefined) this.#onRangesDeleted(deletedRanges, index);
     if (this.executor.indexes.set !== indexes) this.#onIndexesChanged(indexes);
     if (unreported !== undefined) for (const [key, record] of unreported) writes.add(key, record);
@@ -389,7 +397,7 @@ export class AppliedState {
     const frozen = this.#memtables[0];
     const target = this.mark;
     this.#setMemtables([this.#takeMemtable(), frozen]);
-    this.changeLog.freeze(target.now);
+    this.#freezeChangeLog();
     this.sizes.freeze();
     return { frozen, after: this.#checkpointed, target, hasFormat5: this.hasFormat5 };
   }
@@ -448,11 +456,15 @@ export class AppliedState {
 
   /** Deletes trimmed changes without a checkpoint. Everything applied must be checkpointed. A failure is fatal. */
   async writeChangeLog(): Promise<void> {
-    this.changeLog.freeze(this.#applied.now);
+    this.#freezeChangeLog();
     await this.engine.write(await this.changeLog.write());
     await this.#deps.directory.syncNames();
     await this.changeLog.removeFiles();
     this.changeLog.onWritten();
+  }
+
+  #freezeChangeLog(): void {
+    this.changeLog.freeze(this.#applied.now, this.clusterVersion >= featureVersions.changeTimes);
   }
 
   get storesSizes(): boolean {

@@ -107,16 +107,14 @@ export async function loadStoredState(
   const catalog = await Catalog.read(engine);
   const sources = { findRecent, stored: directory.engine, checked: engine, logger: deps.logger };
   const stored = { engine, files: directory.files, sources };
-  const changeLog = await ChangeLog.open(options, stored, mark.index).catch(
-    async (error: unknown) => {
-      if (!(error instanceof CorruptionError)) throw error;
-      // The change log holds only history. Readers see it as compacted, as after a snapshot.
-      deps.logger.warn({ err: error }, 'dropped the damaged change log');
-      await dropChunks(deps.directory.engine);
-      await deps.directory.syncNames();
-      return await ChangeLog.open(options, stored, mark.index);
-    },
-  );
+  const changeLog = await ChangeLog.open(options, stored, mark).catch(async (error: unknown) => {
+    if (!(error instanceof CorruptionError)) throw error;
+    // The change log holds only history. Readers see it as compacted, as after a snapshot.
+    deps.logger.warn({ err: error }, 'dropped the damaged change log');
+    await dropChunks(deps.directory.engine);
+    await deps.directory.syncNames();
+    return await ChangeLog.open(options, stored, mark);
+  });
   const blobCount = readCount(engine, metaBlobsKey, 'blobs');
   return {
     engine,

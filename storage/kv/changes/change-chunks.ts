@@ -22,13 +22,18 @@ export type Chunk = TextPlace & {
   /** Unique; identifies the chunk. */
   readonly first: LogIndex;
   readonly last: LogIndex;
-  /** Log time of the last append, in Unix ms. */
+  /** Log time of the last commit, in Unix ms. Release 0.6.0 stored the time of the following checkpoint. */
   readonly at: number;
   readonly values?: readonly LoggedValues[] | undefined;
 };
 
 /** The chunks hold every change in (`after`, `last`]. */
-export type ChangeWindow = { readonly after: LogIndex; readonly last: LogIndex };
+export type ChangeWindow = {
+  readonly after: LogIndex;
+  readonly last: LogIndex;
+  /** From cluster version 7: no entry up to `after` has a later log time. */
+  readonly afterMs?: number | undefined;
+};
 
 export function putChunk(chunk: Chunk): EngineWrite {
   const { first, last, at, file, position, characters, crc } = chunk;
@@ -41,16 +46,18 @@ export function deleteChunk({ first }: Chunk): EngineWrite {
   return { kind: 'delete', key: changeChunkKey(first) };
 }
 
-export function putWindow({ after, last }: ChangeWindow): EngineWrite {
-  return { kind: 'put', key: changeWindowKey, value: `${after} ${last}` };
+export function putWindow({ after, last, afterMs }: ChangeWindow): EngineWrite {
+  const time = afterMs === undefined ? '' : ` ${afterMs}`;
+  return { kind: 'put', key: changeWindowKey, value: `${after} ${last}${time}` };
 }
 
 /** Returns undefined if there never was a change log. Throws `CorruptionError` if the record is malformed. */
 export function findWindow(engine: Engine): ChangeWindow | undefined {
   const text = engine.get(changeWindowKey);
   if (text === undefined) return undefined;
-  const [after, last] = readCounts(text, 2);
-  return { after: asLogIndex(after), last: asLogIndex(last) };
+  const [after, last, afterMs] =
+    text.split(' ').length === 2 ? readCounts(text, 2) : readCounts(text, 3);
+  return { after: asLogIndex(after), last: asLogIndex(last), afterMs };
 }
 
 /** Returns all chunks in order. Throws `CorruptionError` if a record is malformed. */

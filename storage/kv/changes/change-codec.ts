@@ -2,10 +2,11 @@
  * The change log's encoding: a sequence of whole commits. The separate commits of one entry are stored as one commit
  * whose changes have special kinds. docs/internals/formats.md has the grammar.
  *
- *     commit   index (8), number of changes (3), then the changes
+ *     commit   from cluster version 7, `t` and the log time (8); index (8), number of changes (3), then the changes
  *     change   a write as in memtable/encoded-writes.ts, with more kinds
  *
- * Deleted ranges come first, each with its start in place of the key and its end in place of the record.
+ * Deleted ranges come first, each with its start in place of the key and its end in place of the record. A commit
+ * with a time may have no changes: it only marks that time.
  *
  * Numbers are big-endian base 128, so everything but keys and raw values is ASCII, which is fast to decode.
  */
@@ -28,6 +29,7 @@ import type { Span } from '../scan/range-scan.ts';
 /** The writes of one applied entry. */
 export type LoggedCommit = {
   readonly index: LogIndex;
+  readonly timeMs?: number | undefined;
   /** Its deletions are expirations. */
   readonly isExpiry: boolean;
   /** Each change is a separate commit. */
@@ -48,6 +50,9 @@ export type OnChange = (
   order: number,
 ) => void;
 
+/** Receives the start of a commit. Returns undefined to skip its changes. */
+export type OnCommit = (index: LogIndex, timeMs: number | undefined) => OnChange | undefined;
+
 const { set: setKind, deleted: deletedKind } = writeKinds;
 const expiredKind = 0x65;
 const rangeKind = 0x72;
@@ -57,10 +62,14 @@ const separateDeleteKind = 0x44;
 
 const noRanges: readonly Span[] = [];
 
-const commitHeaderLength = 11;
-const halfOfIndex = 2 ** 28;
+/** No index begins with this digit. */
+const timeKind = 0x74;
+export const timeLength = 9;
+export const commitHeaderLength = 11;
+/** `writeDigits` takes 32 bits, so a number of 8 digits is written in halves. */
+const half = 2 ** 28;
 
-/** Returns the encoded length of the commit, or 0 if it changed no user key. */
+/** Returns the encoded length of the commit without a time, or 0 if it changed no user key. */
 export function lengthOfCommit(
   { keys, bytes }: EncodedWrites,
   deletedRanges: readonly Span[] = noRanges,
@@ -77,12 +86,19 @@ export function lengthOfCommit(
   return length === 0 ? 0 : commitHeaderLength + length;
 }
 
-/** Encodes the commit into `text` at `start`, which must have `lengthOfCommit` bytes free. */
+/** Encodes the commit into `text` at `offset`, which must have room for `lengthOfCommit` and the time. */
 export function writeCommit(
-  { index, isExpiry, areSeparate = false, writes, deletedRanges = noRanges }: LoggedCommit,
+  { index, timeMs, isExpiry, areSeparate = false, writes, deletedRanges = noRanges }: LoggedCommit,
   text: Buffer,
-  start: number,
+  offset: number,
 ): void {
+  let start = offset;
+  if (timeMs !== undefined) {
+    text[start] = timeKind;
+    writeDigits(text, start + 1, 4, Math.floor(timeMs / half));
+    writeDigits(text, start + 5, 4, timeMs % half);
+    start += timeLength;
+  }
   const putKind = areSeparate ? separateSetKind : setKind;
   const removedKind = isExpiry ? expiredKind : areSeparate ? separateDeleteKind : deletedKind;
   const { keys, bytes } = writes;
@@ -107,8 +123,8 @@ export function writeCommit(
     count += 1;
   }
   invariant(count < 2 ** 21, () => `a commit has too many changes: ${count}`);
-  writeDigits(text, start, 4, Math.floor(index / halfOfIndex));
-  writeDigits(text, start + 4, 4, index % halfOfIndex);
+  writeDigits(text, start, 4, Math.floor(index / half));
+  writeDigits(text, start + 4, 4, index % half);
   writeDigits(text, start + 8, 3, count);
 }
 
@@ -125,11 +141,7 @@ function writeRange({ start, end }: Span, text: Buffer, at: number): number {
  * the callback its changes, in order.
  * Throws `CorruptionError` on malformed input.
  */
-export function walkCommits(
-  text: string,
-  enter: (index: LogIndex) => OnChange | undefined,
-  onRange?: (range: Span) => void,
-): void {
+export function walkCommits(text: string, enter: OnCommit, onRange?: (range: Span) => void): void {
   let at = 0;
   const number = (digits: number): number => {
     let value = 0;
@@ -142,10 +154,15 @@ export function walkCommits(
     return value;
   };
   while (at < text.length) {
+    let timeMs: number | undefined;
+    if (text.charCodeAt(at) === timeKind) {
+      at += 1;
+      timeMs = number(8);
+    }
     const index = number(8);
     const count = number(3);
-    if (count === 0 || !Number.isSafeInteger(index)) throw malformed();
-    const onChange = enter(asLogIndex(index));
+    if ((count === 0 && timeMs === undefined) || !Number.isSafeInteger(index)) throw malformed();
+    const onChange = enter(asLogIndex(index), timeMs);
     for (let change = 0; change < count; change += 1) {
       const kind = number(1);
       const keyLength = number(3);

@@ -13,11 +13,13 @@
  * Large values are not in the text (logged-values.ts), but count towards every size here.
  */
 import type { LogIndex, WallMs } from '../../../base/brand.ts';
+import { asLogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import type { EngineDirectory } from '../../engine/engine-directory.ts';
 import type { EngineWrite } from '../../engine/engine.ts';
 import { TextFiles } from '../../engine/text-files.ts';
-import { lengthOfCommit, walkCommits } from './change-codec.ts';
+import type { OnCommit } from './change-codec.ts';
+import { commitHeaderLength, lengthOfCommit, timeLength, walkCommits } from './change-codec.ts';
 import type { Chunk } from './change-chunks.ts';
 import { findWindow, putChunk, putWindow, readChunks, deleteChunk } from './change-chunks.ts';
 import type { SlotRange, CommittedChanges } from './change-range.ts';
@@ -68,7 +70,24 @@ export interface ChangeReads {
   read(range: SlotRange, after: LogIndex): ChangesRead;
   /** Gets from the disk what that `read` needs, off the main thread (D-9). Undefined if it needs nothing. Never rejects. */
   fetch(range: SlotRange, after: LogIndex): Promise<void> | undefined;
+  /** Returns a log time that no entry up to `index` exceeds. It is exact for `oldest` and for a marked entry. */
+  timeBoundOf(index: LogIndex): number;
+  /**
+   * Returns the position before the first retained commit at or after `timeMs`, or `newest` if there is none. Among
+   * commits without a time, the position may be too early. Reads at most one chunk.
+   */
+  findTime(timeMs: number): LogIndex;
 }
+
+/** An entry that is being applied. */
+type LoggedEntry = {
+  readonly index: LogIndex;
+  readonly now: WallMs;
+  /** Release 0.6.0 cannot read a time, so none is stored while a node can go back to it. */
+  readonly hasTimes: boolean;
+  /** A database's history may begin here. The entry ends its chunk, whose record then has the entry's time. */
+  readonly isMarked: boolean;
+};
 
 export type ChangeHistory = Pick<ChangeLog, 'sizeBytes' | 'excessBytes' | 'shrink' | 'shrinkTo'>;
 
@@ -119,9 +138,14 @@ export class ChangeLog implements ChangeReads {
   readonly #files: TextFiles;
   readonly #sources: ValueSources;
   #oldest: LogIndex;
+  /** No entry up to `#oldest` has a later log time. */
+  #oldestMs: number;
   /** The last entry with a value that was found damaged. Readers must start after it. */
   #lostAt: LogIndex | undefined;
   #newest: LogIndex;
+  #newestMs: number;
+  /** The last commit was marked. */
+  #isChunkEnded = false;
   /** Durable chunks, in order. */
   readonly #chunks: Chunk[];
   #chunkBytes: number;
@@ -146,7 +170,9 @@ export class ChangeLog implements ChangeReads {
     sources: ValueSources,
     found: {
       readonly oldest: LogIndex;
+      readonly oldestMs: number;
       readonly newest: LogIndex;
+      readonly newestMs: number;
       readonly chunks: Chunk[];
       readonly trimmed: Chunk[];
       readonly legacyDeletes: readonly EngineWrite[];
@@ -157,7 +183,9 @@ export class ChangeLog implements ChangeReads {
     this.#sources = sources;
     this.#legacyDeletes = found.legacyDeletes;
     this.#oldest = found.oldest;
+    this.#oldestMs = found.oldestMs;
     this.#newest = found.newest;
+    this.#newestMs = found.newestMs;
     this.#chunks = found.chunks;
     this.#trimmed = found.trimmed;
     this.#chunkBytes = totalBytesOf(found.chunks);
@@ -171,7 +199,7 @@ export class ChangeLog implements ChangeReads {
   static async open(
     options: ChangeLogOptions,
     store: Pick<EngineDirectory, 'engine' | 'files'> & { readonly sources: ValueSources },
-    applied: LogIndex,
+    { index: applied, now }: Pick<LoggedEntry, 'index' | 'now'>,
   ): Promise<ChangeLog> {
     const { engine } = store;
     const { disk, directory } = store.files;
@@ -182,12 +210,15 @@ export class ChangeLog implements ChangeReads {
     const { scalesFiles } = options;
     const files = await TextFiles.open({ directory, fileBytesMax, scalesFiles }, disk, chunks);
     const isOn = options.changeLogBytesMax > 0 && options.changeLogAgeMsMax > 0;
-    const oldest = isOn && window?.last === applied ? window.after : applied;
+    const isContinued = isOn && window?.last === applied;
+    const oldest = isContinued ? window.after : applied;
     const count = chunks.findIndex(({ first }) => first > oldest);
     const kept = count === -1 ? [] : chunks.splice(count);
     return new ChangeLog(options, files, store.sources, {
       oldest,
+      oldestMs: (isContinued ? window.afterMs : undefined) ?? kept[0]?.at ?? Math.floor(now),
       newest: applied,
+      newestMs: Math.floor(now),
       chunks: kept,
       trimmed: chunks,
       legacyDeletes,
@@ -208,31 +239,42 @@ export class ChangeLog implements ChangeReads {
 
   /** Must be called once per entry, in log order, and before the memtable gets the writes. */
   onApplied(
-    index: LogIndex,
+    { index, now, hasTimes, isMarked }: LoggedEntry,
     { result, writes, deletedRanges }: EncodedEffects,
     areSeparate = false,
   ): void {
     this.#newest = index;
+    this.#newestMs = Math.floor(now);
     if (!this.isEnabled) {
       this.#oldest = index;
       return;
     }
-    const length = lengthOfCommit(writes, deletedRanges);
-    if (length === 0) return;
+    let length = lengthOfCommit(writes, deletedRanges);
+    if (length === 0) {
+      if (!isMarked || !hasTimes) return;
+      length = commitHeaderLength;
+    }
+    if (hasTimes) length += timeLength;
     const values = logValues(index, writes.large);
     const sizeBytes = length + (values?.bytes ?? 0);
     let chunk = this.#open.at(-1);
-    if (chunk === undefined || chunk.isSealed || chunk.sizeBytes + sizeBytes > chunkBytesMax) {
+    if (
+      chunk === undefined ||
+      chunk.isSealed ||
+      this.#isChunkEnded ||
+      chunk.sizeBytes + sizeBytes > chunkBytesMax
+    ) {
       // If one chunk filled up between checkpoints, the next probably will too.
-      const isFilling = chunk?.isSealed === false && chunk.values === undefined;
+      const isFilling =
+        chunk?.isSealed === false && !this.#isChunkEnded && chunk.values === undefined;
       chunk = new ChunkBuilder(isFilling ? chunkBytesMax : undefined);
       this.#open.push(chunk);
     }
-    chunk.add(
-      { index, isExpiry: result?.kind === 'entriesExpired', areSeparate, writes, deletedRanges },
-      length,
-      values,
-    );
+    const timeMs = hasTimes ? this.#newestMs : undefined;
+    const isExpiry = result?.kind === 'entriesExpired';
+    chunk.add({ index, timeMs, isExpiry, areSeparate, writes, deletedRanges }, length, values);
+    chunk.lastAt = this.#newestMs;
+    this.#isChunkEnded = isMarked;
   }
 
   /** Of the durable chunks that can be read. */
@@ -259,7 +301,7 @@ export class ChangeLog implements ChangeReads {
   }
 
   /** Starts a checkpoint at log time `now`. `write`, `removeFiles` and `onWritten` must follow, in that order. */
-  freeze(now: WallMs): void {
+  freeze(now: WallMs, hasTimes: boolean): void {
     invariant(this.#freeze === undefined, 'a checkpoint of the change log is already in progress');
     this.#trim(now);
     this.#splitFirst(now);
@@ -267,7 +309,8 @@ export class ChangeLog implements ChangeReads {
     const removed = this.#takeTrimmed();
     const aliases = removed.flatMap(({ values = [] }) => values.flatMap(deleteValues));
     this.#trimmedBytes -= totalBytesOf(removed);
-    const window = { after: this.#oldest, last: this.#newest };
+    const afterMs = hasTimes ? this.#oldestMs : undefined;
+    const window = { after: this.#oldest, last: this.#newest, afterMs };
     this.#freeze = {
       chunks,
       records: [
@@ -351,6 +394,27 @@ export class ChangeLog implements ChangeReads {
     return this.#fetchChunk(chunk, range, after);
   }
 
+  timeBoundOf(index: LogIndex): number {
+    if (index === 0) return 0;
+    if (index <= this.#oldest) return this.#oldestMs;
+    const open = this.#open[partitionPoint(this.#open, ({ last }) => last >= index)];
+    return this.#findChunk(asLogIndex(index - 1))?.at ?? open?.lastAt ?? this.#newestMs;
+  }
+
+  findTime(timeMs: number): LogIndex {
+    const durable = this.#chunks[partitionPoint(this.#chunks, ({ at }) => at >= timeMs)];
+    const open = this.#open[partitionPoint(this.#open, ({ lastAt }) => lastAt >= timeMs)];
+    const first = durable?.first ?? open?.first;
+    if (first === undefined) return this.#newest;
+    let position = asLogIndex(first - 1);
+    const skipEarlier: OnCommit = (index, loggedMs = Infinity): undefined => {
+      if (loggedMs < timeMs) position = index;
+    };
+    if (durable === undefined) open?.walkAfter(position, skipEarlier);
+    else walkCommits(this.#load(durable).text, skipEarlier);
+    return position > this.oldest ? position : this.oldest;
+  }
+
   async #fetchChunk(chunk: Chunk, range: SlotRange, after: LogIndex): Promise<void> {
     const cached = this.#cached?.chunk === chunk ? this.#cached : undefined;
     const text = cached?.text ?? (await this.#files.tryFetch(chunk));
@@ -388,8 +452,8 @@ export class ChangeLog implements ChangeReads {
     const chunk = this.#open[position];
     chunk?.walkAfter(
       after,
-      (index) => {
-        found.enter(index);
+      (index, timeMs) => {
+        found.enter(index, timeMs);
         return found.onChange;
       },
       found.onRange,
@@ -413,6 +477,7 @@ export class ChangeLog implements ChangeReads {
       this.#trimmedBytes += bytesOf(chunk);
       this.#trimmed.push(chunk);
       this.#oldest = chunk.last;
+      this.#oldestMs = chunk.at;
       count += 1;
     }
     this.#chunks.splice(0, count);
@@ -453,7 +518,7 @@ export class ChangeLog implements ChangeReads {
       if (builder.last <= durable) continue;
       const { first, last: newest, length, values } = builder;
       const before = this.#chunks.at(-1)?.first === first ? this.#chunks.at(-1) : undefined;
-      frozen.push({ builder, first, last: newest, at: now, length, before, values });
+      frozen.push({ builder, first, last: newest, at: builder.lastAt, length, before, values });
     }
     return frozen;
   }
@@ -467,9 +532,9 @@ export class ChangeLog implements ChangeReads {
 function walkChunk(found: RangeCommits, after: LogIndex, { chunk, text }: ReadChunk): LogIndex {
   walkCommits(
     text,
-    (index) => {
+    (index, timeMs) => {
       if (index <= after) return undefined;
-      found.enter(index);
+      found.enter(index, timeMs);
       return found.onChange;
     },
     found.onRange,

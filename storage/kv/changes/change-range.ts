@@ -34,6 +34,8 @@ export type CommittedChanges = {
   readonly index: LogIndex;
   /** As for `versionstampWithin`; absent for the last commit of its entry. */
   readonly order?: number;
+  /** The log time of its entry. Undefined if the entry was applied below cluster version 7. */
+  readonly timeMs?: number | undefined;
   readonly changes: readonly ChangedEntry[];
   /** Encoded keys as latin1 text, clipped to the range; absent if there are none. They apply before `changes`. */
   readonly deletedRanges?: readonly KeyTextRange[];
@@ -47,7 +49,7 @@ export function storageRange({ start, end }: ChangeRange | SlotRange, slot: Slot
   return { start: prefix + textOfBytes(start), end: prefix + textOfBytes(end) };
 }
 
-type CollectedCommit = Pick<CommittedChanges, 'index' | 'order'> & {
+type CollectedCommit = Pick<CommittedChanges, 'index' | 'order' | 'timeMs'> & {
   readonly changes: ChangedEntry[];
   deletedRanges?: KeyTextRange[];
 };
@@ -75,8 +77,8 @@ export class RangeCommits {
     return this.#characters;
   }
 
-  enter(index: LogIndex): void {
-    this.#entered = { index, changes: [] };
+  enter(index: LogIndex, timeMs?: number): void {
+    this.#entered = { index, timeMs, changes: [] };
   }
 
   readonly onChange: OnChange = (key, logged, isExpired, order) => {
@@ -89,7 +91,7 @@ export class RangeCommits {
       if (record === undefined) this.lostAt = entered.index;
     }
     const commit: CollectedCommit =
-      order === 0 ? entered : { index: entered.index, order, changes: [] };
+      order === 0 ? entered : { index: entered.index, order, timeMs: entered.timeMs, changes: [] };
     if (this.#commits.at(-1) !== commit) this.#commits.push(commit);
     commit.changes.push({ key: key.slice(userDataPrefixBytes), record, isExpired });
     this.#characters += key.length + (record?.length ?? 0);

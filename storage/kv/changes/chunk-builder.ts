@@ -5,7 +5,7 @@
 import type { LogIndex } from '../../../base/brand.ts';
 import { invariant } from '../../../base/invariant.ts';
 import { enlarged } from '../memtable/encoded-writes.ts';
-import type { LoggedCommit, OnChange } from './change-codec.ts';
+import type { LoggedCommit, OnCommit } from './change-codec.ts';
 import { walkCommits, writeCommit } from './change-codec.ts';
 import { sumOf, type LoggedValues } from './logged-values.ts';
 import type { Span } from '../scan/range-scan.ts';
@@ -16,6 +16,8 @@ const firstCapacity = 1024;
 export class ChunkBuilder {
   /** Log time of the first checkpoint that wrote it. */
   beganAt: number | undefined;
+  /** Log time of the last commit. */
+  lastAt = 0;
   /** A sealed chunk takes no more commits. */
   isSealed = false;
   #text: Buffer;
@@ -88,15 +90,12 @@ export class ChunkBuilder {
     rest.#starts.push(...this.#starts.slice(position).map((each) => each - start));
     rest.#values = this.#values?.filter(({ index }) => index > after);
     rest.#valueBytes = sumOf('bytes', rest.#values);
+    rest.lastAt = this.lastAt;
     return rest;
   }
 
   /** Runs `walkCommits` on the commits after `after`. */
-  walkAfter(
-    after: LogIndex,
-    enter: (index: LogIndex) => OnChange | undefined,
-    onRange?: (range: Span) => void,
-  ): void {
+  walkAfter(after: LogIndex, enter: OnCommit, onRange?: (range: Span) => void): void {
     const start = this.#starts[this.#positionAfter(after)];
     if (start !== undefined)
       walkCommits(this.#text.toString('latin1', start, this.#length), enter, onRange);

@@ -203,7 +203,13 @@ describe('a reader gets a resync event', () => {
     const { oldest } = machine.changes;
     expect(oldest).toBeGreaterThan(10);
     const { next } = open(3);
-    expect(await next()).toEqual({ kind: 'resync', reason: 'windowPassed', oldest, newest: 20 });
+    expect(await next()).toEqual({
+      kind: 'resync',
+      reason: 'windowPassed',
+      oldest,
+      oldestMs: 1001 + oldest,
+      newest: 20,
+    });
     expect(await next()).toBe('end');
     expect(await open(oldest).next()).toEqual([oldest]);
   });

@@ -37,7 +37,7 @@ test('a window round-trips, and is undefined if never written', async () => {
   expect(findWindow(engine)).toEqual({ after: 3, last: 9 });
 });
 
-test.each(['', '1', '1 x', '1 2 3', '-1 2'])(
+test.each(['', '1', '1 x', '1 2 3 4', '-1 2'])(
   'the window "%s" is reported as corrupt',
   async (value) => {
     const engine = new MemoryEngine();
