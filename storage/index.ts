@@ -231,9 +231,10 @@ export {
   isCountCheck,
   matchRange,
   rangeCheckOf,
+  untouchedCheckOf,
 } from './kv/model/checked-range.ts';
 export type { Contender } from './kv/range-checks/contender.ts';
-export type { TrackedRange } from './kv/range-checks/tracked-range.ts';
+export type { TrackedCheck } from './kv/range-checks/tracked-range.ts';
 export type { Touches } from './kv/touches/touches.ts';
 export { Footprint } from './kv/touches/footprint.ts';
 export { UnappliedEntries } from './kv/touches/unapplied-entries.ts';

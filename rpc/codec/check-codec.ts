@@ -1,10 +1,15 @@
 /** The checks of a commit or a validation. Every function throws `InvalidRequestError`. */
 import { InvalidRequestError, limits } from '../../api/index.ts';
-import { resolveSelector } from '../../api/model/index.ts';
+import { mutationNumberByKind, mutationTraits, resolveSelector } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { compareBytes, concatBytes } from '../../base/byte-arrays.ts';
 import type * as wire from '../../protos/gen/kv.ts';
-import { countCheckOf, rangeCheckOf, type CommandCheck } from '../../storage/index.ts';
+import {
+  countCheckOf,
+  rangeCheckOf,
+  untouchedCheckOf,
+  type CommandCheck,
+} from '../../storage/index.ts';
 import { requireAtMost } from './enqueue-codec.ts';
 import { requireKeySize, requireWrittenKey } from './mutation-codec.ts';
 
@@ -13,11 +18,25 @@ type Bounds = { readonly start: Uint8Array; readonly end: Uint8Array };
 /** A bound may follow a key with a versionstamp part: a tag, 20 digits and a terminator. */
 const boundBytesMax = limits.boundaryBytesMax + 22;
 
+const oneKeyNames = new Set(
+  Object.entries(mutationTraits).flatMap(([kind, { target }]) => (target === 'key' ? kind : [])),
+);
+const oneKeyKinds: ReadonlySet<number> = new Set(
+  Object.entries(mutationNumberByKind).flatMap(([kind, number]) =>
+    oneKeyNames.has(kind) ? number : [],
+  ),
+);
+
 export function requireTransactionLimits(checks: readonly wire.Check[]): void {
   requireAtMost(checks.length, limits.transactionChecksMax, 'checks');
   const ranges = checks.flatMap(({ range }) => range ?? []);
   const counts = checks.flatMap(({ count }) => count ?? []);
-  requireAtMost(ranges.length + counts.length, limits.rangeChecksMax, 'range checks');
+  const untouched = checks.filter(({ untouchedSince }) => untouchedSince.length > 0);
+  requireAtMost(
+    ranges.length + counts.length + untouched.length,
+    limits.rangeChecksMax,
+    'range checks',
+  );
   const counted = counts.reduce((sum, { count }) => sum + count, 0);
   requireAtMost(counted, limits.countedEntriesMax, 'entries in count checks');
   let [count, bytes] = [0, 0];
@@ -32,7 +51,13 @@ export function requireTransactionLimits(checks: readonly wire.Check[]): void {
   requireAtMost(bytes, limits.rangeCheckBytesMax, 'bytes of keys in range checks');
 }
 
-export function decodeCheck({ key, versionstamp, range, count }: wire.Check): CommandCheck {
+/** `mutations` are those of the check's commit. */
+export function decodeCheck(
+  check: wire.Check,
+  mutations: readonly wire.Mutation[] = [],
+): CommandCheck {
+  const { key, versionstamp, range, count, untouchedSince } = check;
+  if (untouchedSince.length > 0) return decodeUntouchedCheck(check, mutations);
   if (count !== undefined) {
     requireValid(
       key.length + versionstamp.length === 0 && range === undefined,
@@ -54,6 +79,26 @@ export function decodeCheck({ key, versionstamp, range, count }: wire.Check): Co
       `Invalid versionstamp: it has ${versionstamp.length} bytes instead of 10, or 0 for "absent".`,
   );
   return { key, versionstamp: versionstamp.length === 0 ? undefined : versionstamp };
+}
+
+function decodeUntouchedCheck(
+  { key, versionstamp, range, count, untouchedSince }: wire.Check,
+  mutations: readonly wire.Mutation[],
+): CommandCheck {
+  requireValid(
+    untouchedSince.length === limits.versionstampBytes &&
+      key.length + versionstamp.length === 0 &&
+      (range ?? count) === undefined,
+    'A check with untouched_since has a versionstamp of 10 bytes there, and no other field.',
+  );
+  requireValid(
+    mutations.length > 0 && mutations.every(({ kind }) => oneKeyKinds.has(kind)),
+    'A check with untouched_since needs a commit whose mutations each name one key.',
+  );
+  return untouchedCheckOf(
+    mutations.map((each) => each.key),
+    untouchedSince,
+  );
 }
 
 /** Refuses entries that no list can return: as a conflict, they would make a retry loop spin. */

@@ -144,7 +144,7 @@ export function decodeAtomicRequest(
       ? 'mutations included in atomic write'
       : 'mutations and enqueues included in atomic write',
   );
-  const checks = decodeEach('checks', wireChecks, decodeCheck);
+  const checks = decodeEach('checks', wireChecks, (check) => decodeCheck(check, wireMutations));
   const mutations = decodeEach('mutations', wireMutations, decodeMutation);
   const enqueues = decodeEach('enqueues', wireEnqueues, (enqueue) => decodeEnqueue(enqueue, now));
   const acknowledgements = requireDeliveries('acknowledge', message.acknowledge);
@@ -172,7 +172,7 @@ export function decodeAtomicRequest(
 /** Throws `InvalidRequestError`. */
 export function decodeValidateRequest({ checks }: wire.ValidateRequest): readonly CommandCheck[] {
   requireTransactionLimits(checks);
-  return decodeEach('checks', checks, decodeCheck);
+  return decodeEach('checks', checks, (check) => decodeCheck(check));
 }
 
 function decodeImportedIndex(

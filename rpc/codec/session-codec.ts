@@ -75,8 +75,9 @@ export function decodePredecessors({
     'A commit with a predecessor needs a session or an idempotency key.',
   );
   requireAtMost(checks.length - first, predecessorsMax, 'predecessors');
-  return checks.slice(first).map(({ after, key, versionstamp, range, count }) => {
-    if (after === undefined || key.length + versionstamp.length > 0 || (range ?? count))
+  return checks.slice(first).map(({ after, key, versionstamp, range, count, untouchedSince }) => {
+    const otherBytes = key.length + versionstamp.length + untouchedSince.length;
+    if (after === undefined || otherBytes > 0 || (range ?? count))
       throw new InvalidRequestError(
         'Predecessors come after the other checks, and have no other field.',
       );

@@ -20,7 +20,10 @@ type Range = { readonly start: Uint8Array; readonly end: Uint8Array };
 export type IndexLookup = Pick<KvReads, 'indexOfKey' | 'indexOfRange'>;
 
 type Commit = {
-  readonly checks: readonly { readonly key: Uint8Array; readonly range?: Range }[];
+  readonly checks: readonly {
+    readonly key: Uint8Array;
+    readonly range?: Range & { readonly untouchedSince?: unknown };
+  }[];
   /** `end` is that of a range deletion. */
   readonly mutations: readonly {
     readonly kind: Mutation['kind'] | number;
@@ -130,6 +133,8 @@ export class KeyPrefixes {
   /** A check is a read. */
   requireChecks(checks: Commit['checks']): void {
     for (const { key, range } of checks) {
+      if (range?.untouchedSince !== undefined)
+        throw new PermissionDeniedError('a token with key prefixes cannot use untouched_since');
       if (range === undefined) this.requireKeys([key]);
       else this.requireList(range);
     }

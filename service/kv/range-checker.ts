@@ -12,7 +12,7 @@ import { FairShare } from '../../base/fair-share.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { RaftNode } from '../../raft/index.ts';
 import { hasRangeChecks, isCountCheck } from '../../storage/index.ts';
-import type { Applied, AtomicCommand, TrackedRange } from '../../storage/index.ts';
+import type { Applied, AtomicCommand, TrackedCheck } from '../../storage/index.ts';
 import type { KvReads } from '../ports/gateway.ts';
 import type { Next, Proposal, Stage } from './proposal.ts';
 import { databaseOf } from './write-costs.ts';
@@ -32,7 +32,7 @@ type Commit = {
   readonly proposal: Proposal;
   readonly rangeCount: number;
   /** By the position of the check. */
-  readonly ranges: Map<number, TrackedRange>;
+  readonly ranges: Map<number, TrackedCheck>;
   hasWaitedWholeRound: boolean;
 };
 
@@ -136,8 +136,7 @@ export class RangeChecker implements Stage {
     const { state } = this.#deps;
     const { command, ranges } = commit;
     for (const [position, { range }] of command.checks.entries())
-      if (range !== undefined)
-        ranges.set(position, state.trackedRanges().add(command.database, range));
+      if (range !== undefined) ranges.set(position, state.trackedRanges().add(command, range));
     const view = state.view(commit.proposal.user);
     try {
       for (const range of ranges.values()) if (this.#commits.has(commit)) await range.scan(view);
@@ -161,7 +160,7 @@ export class RangeChecker implements Stage {
     return true;
   }
 
-  #mayBeChanged(database: DatabaseNumber, ranges: readonly TrackedRange[]): boolean {
+  #mayBeChanged(database: DatabaseNumber, ranges: readonly TrackedCheck[]): boolean {
     if (this.#rounds.get(database)?.held !== undefined) return true;
     const ahead = this.#deps.node().commandsAhead();
     return (

@@ -157,7 +157,10 @@ export class AppliedState {
       { find: this.find, findHead: this.#findHead, findUncached: this.findUncached },
       this.#writes,
     );
-    this.trackedRanges = new TrackedRanges(this.executor, () => this.#applied.index);
+    this.trackedRanges = new TrackedRanges(this.executor, () => this.#applied.index, {
+      changes: () => this.changeLog,
+      pause: this.#pause,
+    });
     this.changeLog = stored.changeLog;
     this.sizes = stored.sizes;
     this.indexProgress = new IndexProgress({

@@ -113,12 +113,13 @@ export type ClientRangeCheck = {
   readonly entries: Pick<ClientEntry, 'key' | 'versionstamp'>[];
 };
 
-/** An absent versionstamp means that the key must not exist. With `range` or `count`, the key is empty. */
+/** An absent versionstamp means that the key must not exist. With any of the other fields, the key is empty. */
 export type ClientCheck = {
   readonly key: Uint8Array;
   readonly versionstamp: Uint8Array | undefined;
   readonly range?: ClientRangeCheck;
   readonly count?: Omit<kvWire.CountCheck, 'prefix'> & Pick<ClientRangeCheck, 'start' | 'end'>;
+  readonly untouchedSince?: Uint8Array;
 };
 
 export type AtomicWrite = {

@@ -1,5 +1,5 @@
 /** Checks what another node has sent, before it is proposed (N-9). No function here throws for its input. */
-import { mutationTraits, validateIndex } from '../../../api/model/index.ts';
+import { mutationTraits, validateIndex, versionstampBytes } from '../../../api/model/index.ts';
 import type * as wire from '../../../protos/gen/groups.ts';
 import { isUuid } from '../catalog/catalog-codec.ts';
 import { isMoved } from '../groups/database-records.ts';
@@ -57,10 +57,14 @@ export function versionOfChange({ step }: wire.GroupChange): number {
 
 /** Every forwarded write passes here, so this checks only what would stop apply. */
 function findCommitProblem({
+  checks,
   mutations,
   enqueues,
   areSeparate,
 }: AtomicCommand): string | undefined {
+  for (const { range } of checks)
+    if ((range?.untouchedSince?.length ?? versionstampBytes) !== versionstampBytes)
+      return 'a check has a malformed versionstamp';
   if (areSeparate === true && !mutations.every(({ kind }) => mutationTraits[kind].isSeparable))
     return 'a separate commit must be a set or a deletion';
   return enqueues?.some(

@@ -70,6 +70,11 @@ export function executeCommand(command: Command, at: ApplyPosition, state: Execu
 
 /** Returns the lowest cluster version at which `command` may be proposed. An older member would stop on the entry (N-7). */
 export function clusterVersionOf(command: ClientCommand): number {
+  if (command.kind === 'atomic') {
+    for (const { range } of command.checks)
+      if (range?.untouchedSince !== undefined) return featureVersions.untouchedChecks;
+    return oldestClusterVersion;
+  }
   if (command.kind === 'releaseQueues') return featureVersions.heldCopies;
   return command.kind === 'loadDatabase' ? versionToLoad(command.action) : oldestClusterVersion;
 }

@@ -1,6 +1,7 @@
 /** A range check names its entries by their number and digest, so that they stay out of the log (A-2). */
 import { createHash } from 'node:crypto';
 import { formatVersionstamp, IndexNotReadyError } from '../../../api/model/index.ts';
+import { compareBytes, concatBytes } from '../../../base/byte-arrays.ts';
 import type { CheckedRange, Command, CommandCheck } from './command.ts';
 import { textOfBytes } from './keyspace.ts';
 import { recordExpiresAt, recordVersionstamp } from './record.ts';
@@ -38,6 +39,18 @@ export function countCheckOf(
 ): Required<CommandCheck> {
   const range = { start, end, count, digest: new Uint8Array(), atLeast, passesUntil: 0 };
   return { key: new Uint8Array(), versionstamp: undefined, range };
+}
+
+/** `keys` are those of the commit's mutations. */
+export function untouchedCheckOf(
+  keys: readonly Uint8Array[],
+  untouchedSince: Uint8Array,
+): Required<CommandCheck> {
+  const sorted = keys.toSorted(compareBytes);
+  const none = new Uint8Array();
+  const [start, end] = [sorted[0] ?? none, concatBytes([sorted.at(-1) ?? none, Uint8Array.of(0)])];
+  const range = { start, end, count: 0, digest: none, untouchedSince, passesUntil: 0 };
+  return { key: none, versionstamp: undefined, range };
 }
 
 export function isCountCheck({ digest }: CheckedRange): boolean {

@@ -32,6 +32,8 @@ export type CheckedRange = {
   readonly digest: Uint8Array;
   /** With an empty digest: more entries pass too. */
   readonly atLeast?: boolean | undefined;
+  /** In place of the entries: no commit after this versionstamp has written a key of the mutations. */
+  readonly untouchedSince?: Uint8Array | undefined;
   /** The verdict, which only the leader sets: the check passes if log time is below this. */
   readonly passesUntil: number;
 };

@@ -21,7 +21,22 @@ const deferredMax = 4096;
 
 type State = Pick<Executor, 'catalog' | 'indexes' | 'find' | 'findVisible'>;
 
-export class TrackedRange {
+/** A check that the leader follows until its verdict. */
+export interface TrackedCheck {
+  readonly slot: Slot;
+  readonly index: StoredIndex | undefined;
+  /** The verdict for the applied state; see `CheckedRange`. */
+  readonly passesUntil: number;
+  /** The view must be of the state in which the tracking began. Throws `ViewEndedError`. */
+  scan(view: ReadView): Promise<void>;
+  /** Takes the sorted keys of the entries that a log entry wrote, and of their old and new pointers. */
+  onWritten(keys: readonly KeyText[]): void;
+  onRangeDeleted(span: Span): void;
+  /** Call after a scan that matched. */
+  mayBeChangedBy(write: PossibleWrite): boolean;
+}
+
+export class TrackedRange implements TrackedCheck {
   readonly slot: Slot;
   readonly index: StoredIndex | undefined;
   readonly #database: DatabaseNumber;
@@ -48,7 +63,6 @@ export class TrackedRange {
     this.index = this.#span.index;
   }
 
-  /** The verdict for the applied state; see `CheckedRange`. */
   get passesUntil(): number {
     const { catalog, indexes } = this.#state;
     const isSameData =
@@ -58,7 +72,6 @@ export class TrackedRange {
     return isSameData && this.#members !== undefined && !this.#isChanged ? this.#expiresAt : 0;
   }
 
-  /** The view must be of the state in which the tracking began. Throws `ViewEndedError`. */
   async scan(view: ReadView): Promise<void> {
     if (this.#isChanged) return;
     const matched = await matchRange(view, this.#database, this.#range);
@@ -69,7 +82,6 @@ export class TrackedRange {
     for (const affects of this.#deferred.splice(0)) this.#examine(affects);
   }
 
-  /** Takes the sorted keys of the entries that a log entry wrote, and of their old and new pointers. */
   onWritten(keys: readonly KeyText[]): void {
     if (this.#isChanged || !hasKeyIn(keys, this.#span.scanned)) return;
     if (!isCountCheck(this.#range)) {
@@ -85,7 +97,6 @@ export class TrackedRange {
       this.#examine((members) => hasKeyIn(members, span));
   }
 
-  /** Call after a scan that matched. */
   mayBeChangedBy(write: PossibleWrite): boolean {
     const isUpdate = write.isLasting === true && this.index === undefined;
     if (hasKeyIn(this.#members ?? [], write)) return !(isUpdate && isCountCheck(this.#range));
@@ -116,7 +127,7 @@ export class TrackedRange {
   }
 }
 
-function hasKeyIn(sorted: readonly KeyText[], { start, end }: Span): boolean {
+export function hasKeyIn(sorted: readonly KeyText[], { start, end }: Span): boolean {
   const first = sorted[partitionPoint(sorted, (key) => key >= start)];
   return first !== undefined && first < end;
 }

@@ -13,7 +13,8 @@ import { contains } from '../ranges/tombstone.ts';
 import type { Span } from '../scan/range-scan.ts';
 import { Contender } from './contender.ts';
 import { possibleWritesOf, type PossibleWrites } from './possible-writes.ts';
-import { TrackedRange } from './tracked-range.ts';
+import { TrackedRange, type TrackedCheck } from './tracked-range.ts';
+import { UntouchedKeys, type UntouchedDeps } from './untouched-keys.ts';
 
 /** Limit on the work of `mayChange`: 1 for each pair of a write and a range, and for every 64 bytes of a command. */
 const workMax = 65_536;
@@ -21,24 +22,30 @@ const workMax = 65_536;
 export class TrackedRanges {
   readonly #state: Executor;
   readonly #applied: () => LogIndex;
+  readonly #history: Omit<UntouchedDeps, 'state'>;
   /** No set is empty. The caller bounds their total size. */
-  readonly #bySlot = new Map<Slot, Set<TrackedRange>>();
+  readonly #bySlot = new Map<Slot, Set<TrackedCheck>>();
   #decoded = new WeakMap<Uint8Array, PossibleWrites>();
   #decodedFor: Slots | undefined;
 
-  constructor(state: Executor, applied: () => LogIndex) {
+  constructor(state: Executor, applied: () => LogIndex, history: Omit<UntouchedDeps, 'state'>) {
+    this.#history = history;
     this.#state = state;
     this.#applied = applied;
   }
 
-  /** Tracks the range from the applied state on, until `remove`. */
-  add(database: DatabaseNumber, range: CheckedRange): TrackedRange {
-    const tracked = new TrackedRange(database, range, this.#state);
+  /** Tracks one of the command's ranges from the applied state on, until `remove`. */
+  add(command: AtomicCommand, range: CheckedRange): TrackedCheck {
+    const state = this.#state;
+    const tracked =
+      range.untouchedSince === undefined
+        ? new TrackedRange(command.database, range, state)
+        : new UntouchedKeys(command, range, range.untouchedSince, { ...this.#history, state });
     this.#bySlot.getOrInsertComputed(tracked.slot, () => new Set()).add(tracked);
     return tracked;
   }
 
-  remove(tracked: TrackedRange): void {
+  remove(tracked: TrackedCheck): void {
     const ranges = this.#bySlot.get(tracked.slot);
     ranges?.delete(tracked);
     if (ranges?.size === 0) this.#bySlot.delete(tracked.slot);
@@ -75,7 +82,7 @@ export class TrackedRanges {
   mayChange(
     commands: readonly Uint8Array[],
     database: DatabaseNumber,
-    ranges: readonly TrackedRange[],
+    ranges: readonly TrackedCheck[],
   ): boolean {
     const prefix = touchedPrefix(database);
     let work = 0;

@@ -44,6 +44,7 @@ export function digestRequest(
     digest.addBytes(range.start);
     digest.addBytes(range.end);
     digest.addBytes(range.digest);
+    if (range.untouchedSince !== undefined) digest.addBytes(range.untouchedSince);
     if (isCountCheck(range)) digest.addText(`${range.count}${range.atLeast === true ? '+' : ''}`);
   }
   for (const mutation of mutations) {

@@ -10,7 +10,27 @@ const ignoresUnapplied = {
   foundAs: 'A-1',
 };
 
+const untouched = { ...booked, file: 'storage/kv/range-checks/untouched-keys', foundAs: 'A-23' };
+
 export const transactionMutants: readonly SimMutant[] = [
+  {
+    ...untouched,
+    rule: 'A-23: the verdict on untouched keys ignores the change log',
+    find: `found.commits.some(this.#isTouchedBy)`,
+    replace: `false`,
+  },
+  {
+    ...untouched,
+    rule: 'A-23: the verdict on untouched keys ignores the unapplied entries',
+    find: `hasKeyIn(this.#keys, write)`,
+    replace: `false`,
+  },
+  {
+    ...untouched,
+    rule: 'A-23: the verdict on untouched keys ignores the writes applied since its scan',
+    find: `keys.some((key) => this.#has(key))`,
+    replace: `false`,
+  },
   {
     ...ignoresUnapplied,
     rule: "A-3: a transaction's verdict ignores the unapplied entries",

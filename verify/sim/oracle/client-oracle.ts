@@ -54,6 +54,7 @@ import { ScheduleChecker } from '../schedules/schedule-checker.ts';
 import { UsageChecker } from '../usage/usage-checker.ts';
 import { SessionModel } from './model/session-model.ts';
 import { TokenModel } from './model/token-model.ts';
+import { checkUntouched } from './untouched-checker.ts';
 import { VersionGate } from './version-gate.ts';
 
 const clockGrainMs = 1;
@@ -316,6 +317,7 @@ export class ClientOracle {
     const tried = this.model.apply(entry.index, hasStaleAck ? undefined : executed, full);
     let outcome: CommitOutcome = tried ?? { kind: 'conflict', failedChecks, missingEntries: [] };
     if (outcome.kind === 'committed') {
+      checkUntouched(executed, entry.index, { model: this.model, findings: this.#findings });
       const duplicates = isOfCopy ? [] : this.queues.model.commit(executed, at);
       outcome = { duplicates, ...outcome };
     }

@@ -1,6 +1,7 @@
 /** Everyone who uses the cluster in a run. A run with regions has only those whose writes can touch a strong read. */
 import { BookingUsers } from '../bookings/booking-users.ts';
 import { Contest } from '../bookings/contest.ts';
+import { UntouchedWriter } from '../bookings/untouched-writer.ts';
 import type { World } from '../groups/world.ts';
 import { Savers } from '../saves/savers.ts';
 import type { Cluster } from '../cluster.ts';
@@ -114,7 +115,7 @@ export class Users {
       ...(isFull && isWorkloadEnabled(seed, 'counters') ? [new CounterWriter(seed, deps)] : []),
       ...(plan.signingKeys ? [new KeyAdmin(0, { seed, cluster, findings })] : []),
       ...(isFull && usesQuotas(seed) ? [new QuotaUser(seed, deps)] : []),
-      ...(plan.bookings ? [this.#bookingUsers()] : []),
+      ...(plan.bookings ? [this.#bookingUsers(), new UntouchedWriter(seed, deps)] : []),
       ...(plan.savers ? [new Savers(0, oracle.saves, this.#world)] : []),
       ...(plan.importRecords ? [new Importer(seed, deps)] : []),
       ...(plan.copies ? [new CopyUser(seed, deps)] : []),
