@@ -35,6 +35,7 @@ import { kvCommand } from './kv/kv-commands.ts';
 import { Output } from './common/output.ts';
 import { queueCommand } from './queue/queue-commands.ts';
 import { backupCommand } from './backup/commands.ts';
+import type { RunBackup } from './backup/context.ts';
 import { declareChaos } from './verify/chaos-options.ts';
 import type { RawChaosOptions } from './verify/chaos-options.ts';
 import { declareSim } from './verify/sim-options.ts';
@@ -68,6 +69,7 @@ import { startCommand } from './serve/start-command.ts';
 import { start } from './serve/start.ts';
 import { refuseMisspeltVariables, warnOfSimilarVariables } from './config/unknown-variables.ts';
 import { readTlsTrust } from './config/tls-files.ts';
+import { undoCommand } from './undo/command.ts';
 import { defaultBasePort, defaultNodeCount } from './up/plan.ts';
 import type { UpOptions } from './up/up.ts';
 
@@ -198,6 +200,7 @@ class ProgramRun {
         kvCommand(this.#run, this.#deps),
         indexCommand(this.#run),
         queueCommand(this.#run),
+        undoCommand(this.#runUntilInterrupt),
         ...transferCommands(this.#deps),
       ],
       'Manage databases and access:': [
@@ -210,7 +213,7 @@ class ProgramRun {
       'Operate a cluster:': [
         statusCommand(this.#run),
         doctorCommand(this.#run),
-        this.#backupCommand(),
+        backupCommand(this.#runUntilInterrupt),
         inOneGroup(membersCommand, this.#run),
         inOneGroup(clusterCommand, this.#run).addCommand(recoverCommand(this.#offlineContext)),
         groupCommand(this.#run),
@@ -311,18 +314,16 @@ class ProgramRun {
     return { io, clock, randomBytes, options, output: new Output(io, options, decodeStoredKey) };
   };
 
-  #backupCommand(): Command {
-    return backupCommand(async (command, action) => {
-      const interrupt = new AbortController();
-      const { signal } = interrupt;
-      const onInterrupt = (): number | undefined => {
-        if (signal.aborted) return exitCodes.interrupted;
-        interrupt.abort(new InterruptedError());
-        return undefined;
-      };
-      await this.#run(command, (context) => action({ ...context, signal }), { onInterrupt });
-    });
-  }
+  readonly #runUntilInterrupt: RunBackup = async (command, action) => {
+    const interrupt = new AbortController();
+    const { signal } = interrupt;
+    const onInterrupt = (): number | undefined => {
+      if (signal.aborted) return exitCodes.interrupted;
+      interrupt.abort(new InterruptedError());
+      return undefined;
+    };
+    await this.#run(command, (context) => action({ ...context, signal }), { onInterrupt });
+  };
 
   #benchCommand(): Command {
     return declareBench(new Command('bench'))

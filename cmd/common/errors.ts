@@ -53,6 +53,10 @@ const changes = {
     unknown: 'the write may have happened: read the key before retrying',
     interrupted: 'the write may have happened',
   },
+  undo: {
+    unknown: 'it is safe to repeat the command',
+    interrupted: 'a part may be undone',
+  },
   cluster: {
     unknown: 'the change may have been made: check kvorum members before retrying',
     interrupted: 'the change may have been made; if it has started, it will continue',

@@ -34,6 +34,8 @@ import { encodedBytesOf } from '../format/entries.ts';
 const valueGrowthMax = 1.25;
 /** Each batch of the engine is synced, so blocks are joined up to this size. */
 const batchBytes = 1024 * 1024;
+/** A source reads each entry's changes at once, before any checkpoint can trim them. */
+const readChangesBytesMax = 1024 * 1024;
 
 /** A restore may run in the container of a node, so it takes the sizes of the smallest budget. */
 export const replaySizes = memorySizes(memoryBudgetBytesMin);
@@ -91,12 +93,16 @@ export async function replay(
     }
     if (source.isStepwise === true) await deps.journal?.endReplay();
     // A failed checkpoint is thrown by the next call, so `onFatal` has nothing to do.
-    machine = await KvStateMachine.open(replayOptions, {
-      directory,
-      clock,
-      logger: silentLogger,
-      onFatal: () => undefined,
-    });
+    const changeLogBytesMax = source.readsChanges === true ? readChangesBytesMax : 0;
+    machine = await KvStateMachine.open(
+      { ...replayOptions, changeLogBytesMax },
+      {
+        directory,
+        clock,
+        logger: silentLogger,
+        onFatal: () => undefined,
+      },
+    );
     const commits = await applySegments(machine, source, goal, deps);
     await machine.checkpoint();
     const { lastApplied: index, now: time } = machine;

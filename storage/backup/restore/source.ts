@@ -18,6 +18,8 @@ type Segment = Extract<Archive, { readonly kind: 'log' }> & { readonly name: str
 export type RestoreSource = {
   /** Every entry must pass through this source, so its log cannot be continued in the middle. */
   readonly isStepwise?: boolean;
+  /** The source reads the state's change log, which a replay otherwise does not keep. */
+  readonly readsChanges?: boolean;
   openFull(): Promise<FullArchive>;
   /** Gets the state that the segments are applied to. */
   openSegments(machine: KvStateMachine): AsyncIterable<Segment> | Iterable<Segment>;
