@@ -20,6 +20,7 @@ export * from './queue-limits.ts';
 export * from './status-codec.ts';
 export type * from './status.ts';
 export * from './token-kinds.ts';
+export * from './traffic.ts';
 export * as limits from './limits.ts';
 export * as queueLimits from './queue-limits.ts';
 export { isOrderingKey, orderedSuffix, orderingKeyRule, wireTopicOf } from './ordering-key.ts';

@@ -108,6 +108,7 @@ const adminPolicies = {
   SetPlacement: { ...cluster, audit: 'placement.set' },
   Compact: { ...cluster, audit: 'node.compact' },
   Scrub: { ...cluster, audit: 'node.scrub' },
+  SampleTraffic: { access: 'read', retry: 'read', metric: 'top', isRechecked: true },
   ProbeBackupTarget: { ...catalog, audit: 'backup.probe' },
   StartBackup: { ...catalog, audit: 'backup.start' },
   FindUnshipped: { ...cluster, retry: 'read' },

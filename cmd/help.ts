@@ -201,6 +201,18 @@ Examples:
   kvorum status
   kvorum status --endpoint node1.example:4513,node2.example:4513 --output json`;
 
+export const topHelp = `
+Sums the reads and writes of all nodes by operation, and by the key part that follows the prefix. The row * has the parts
+with little traffic, such as ids. In the prefix, * stands for any part. Watches, feeds and consumers are not shown.
+
+A terminal shows one sample after another, until Ctrl-C. A pipe and --output json get one sample, and the command exits
+with 6 if a node is missing from that sample. An admin token sees all databases, and a database's token only its own.
+
+Examples:
+  kvorum top
+  kvorum top users/ --db shop --sort time
+  kvorum top "users/*/" --interval 10s --output json`;
+
 export const benchHelp = `
 Each run writes under a new prefix, kvorum.bench/ID, and deletes that prefix at the end, also after Ctrl-C.
 All workloads except put and atomic first write every key. On a cluster with regions, bench then measures the latency of

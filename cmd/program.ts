@@ -43,6 +43,7 @@ import type { RawSimOptions } from './verify/sim-options.ts';
 import { statusCommand } from './cluster/status-command.ts';
 import { groupCommand } from './group/group-commands.ts';
 import { inOneGroup } from './group/group-option.ts';
+import { topCommand } from './top/command.ts';
 import { transferCommands } from './transfer/commands.ts';
 import { formatFailure, describeUsageError, requireKnownCommand } from './common/usage-errors.ts';
 import {
@@ -213,6 +214,7 @@ class ProgramRun {
       'Operate a cluster:': [
         statusCommand(this.#run),
         doctorCommand(this.#run),
+        topCommand(this.#run),
         backupCommand(this.#runUntilInterrupt),
         inOneGroup(membersCommand, this.#run),
         inOneGroup(clusterCommand, this.#run).addCommand(recoverCommand(this.#offlineContext)),

@@ -1,29 +1,42 @@
 /** Counts and times clients' requests by operation. A front end binds each route to its meter once, at start. */
-import type { RequestTotals } from '../api/index.ts';
+import type { Method, RequestTotals } from '../api/index.ts';
 import type { Clock } from '../base/clock.ts';
 import { KvorumError } from '../base/errors.ts';
 import { Histogram, latencyBoundsMs } from '../base/metrics.ts';
 import type { CallHead } from '../net/index.ts';
+import type { Codec } from '../protos/codec.ts';
 import { ConflictCounts, ReadCounts } from '../service/index.ts';
-import type { HttpHead } from './http/http-port.ts';
+import type { HttpHead, HttpResponse } from './http/http-port.ts';
 
 /** A `stream` lasts as long as its client wants, so it is not timed. */
 type OperationKind = 'read' | 'write' | 'stream' | 'other';
 
-/** The headers of a gRPC call or an HTTP request. */
-type RequestHead = CallHead | HttpHead;
+/** Of a gRPC method, or of KV Connect. The head holds the client's token. A failed call has no response. */
+export type CallMessages = { readonly request: Uint8Array } & (
+  | {
+      readonly head: CallHead;
+      readonly method: Pick<Method, 'path' | 'access' | 'request'> & {
+        readonly response: Codec<unknown, object>;
+      };
+      readonly response?: object | undefined;
+    }
+  | { readonly head: HttpHead; readonly response?: HttpResponse | undefined }
+);
 
-export type SlowRequest = {
+/** A call whose response has begun. */
+export type MeteredCall = CallMessages & {
   readonly operation: string;
   readonly kind: OperationKind;
   readonly durationMs: number;
   /** Set if it failed. */
   readonly code: string | undefined;
-  /** Holds the client's token. */
-  readonly head: RequestHead;
+  /** `response` is a later message of a call that was reported before. */
+  readonly isContinued: boolean;
 };
 
-type SlowWatch = { thresholdMs: number; onSlow: (request: SlowRequest) => void };
+type Report = (messages: CallMessages) => void;
+type OnCall = (call: MeteredCall) => void;
+type Watch = { slowMs: number; onSlow: OnCall | undefined; onCall: OnCall | undefined };
 
 export class OperationMeter {
   readonly name: string;
@@ -34,13 +47,13 @@ export class OperationMeter {
   readonly errors = new Map<string, number>();
   readonly latency = new Histogram();
   readonly #clock: Clock;
-  readonly #slow: SlowWatch;
+  readonly #watch: Watch;
 
-  constructor(name: string, kind: OperationKind, clock: Clock, slow: SlowWatch) {
+  constructor(name: string, kind: OperationKind, clock: Clock, watch: Watch) {
     this.name = name;
     this.kind = kind;
     this.#clock = clock;
-    this.#slow = slow;
+    this.#watch = watch;
   }
 
   /** Counts a request, and returns the start time to pass to `end`. */
@@ -49,16 +62,26 @@ export class OperationMeter {
     return this.#clock.monotonic();
   }
 
-  /** Call once, when the response begins; with `error` if the request failed. */
-  end(startedAt: number, head: RequestHead, error?: unknown): void {
+  /**
+   * Call once, when the response begins; with `error` if the request failed. Returns a function only if the request is
+   * slow or sampled, so that `end(startedAt)?.({ … })` collects nothing for the others.
+   */
+  end(startedAt: number, error?: unknown): Report | undefined {
     if (error !== undefined) this.fail(error);
-    if (this.kind === 'stream') return;
+    if (this.kind === 'stream') return undefined;
     const durationMs = this.#clock.monotonic() - startedAt;
     this.latency.observe(durationMs);
-    if (durationMs < this.#slow.thresholdMs) return;
-    this.slowCount += 1;
+    const isSlow = durationMs >= this.#watch.slowMs;
+    if (isSlow) this.slowCount += 1;
+    else if (this.#watch.onCall === undefined) return undefined;
     const code = error === undefined ? undefined : codeOf(error);
-    this.#slow.onSlow({ operation: this.name, kind: this.kind, durationMs, code, head });
+    return this.#reportOf({ durationMs, code, isContinued: false }, isSlow);
+  }
+
+  /** Like `end`, for each later message of a response. */
+  continue(): Report | undefined {
+    if (this.#watch.onCall === undefined) return undefined;
+    return this.#reportOf({ durationMs: 0, code: undefined, isContinued: true }, false);
   }
 
   /** Counts the failure of a request that is not timed, or whose response has begun. */
@@ -70,6 +93,19 @@ export class OperationMeter {
   reject(error: unknown, code?: string): void {
     this.count += 1;
     this.fail(error, code);
+  }
+
+  #reportOf(
+    end: Pick<MeteredCall, 'durationMs' | 'code' | 'isContinued'>,
+    isSlow: boolean,
+  ): Report {
+    const { durationMs, code, isContinued } = end;
+    const { name: operation, kind } = this;
+    return (messages) => {
+      const call = { operation, kind, durationMs, code, isContinued, ...messages };
+      if (isSlow) this.#watch.onSlow?.(call);
+      if (kind === 'read' || kind === 'write') this.#watch.onCall?.(call);
+    };
   }
 }
 
@@ -92,6 +128,7 @@ function makeMeters(meter: (name: string, kind: OperationKind) => OperationMeter
     queue_listen: meter('queue_listen', 'stream'),
     queue_poll: meter('queue_poll', 'stream'),
     backup: meter('backup', 'stream'),
+    top: meter('top', 'stream'),
     session: meter('session', 'other'),
     metadata: meter('metadata', 'other'),
     status: meter('status', 'other'),
@@ -106,15 +143,23 @@ export class RequestMeter {
   /** Reads by how they were ordered; `LocalReads` counts them. */
   readonly reads = new ReadCounts();
   readonly conflicts = new ConflictCounts();
-  readonly #slow: SlowWatch = { thresholdMs: Infinity, onSlow: () => undefined };
+  readonly #watch: Watch = { slowMs: Infinity, onSlow: undefined, onCall: undefined };
 
   constructor(clock: Clock) {
-    this.operations = makeMeters((name, kind) => new OperationMeter(name, kind, clock, this.#slow));
+    this.operations = makeMeters(
+      (name, kind) => new OperationMeter(name, kind, clock, this.#watch),
+    );
   }
 
   /** From now on, calls `onSlow` for each request that takes at least `thresholdMs`. */
-  watchSlow(thresholdMs: number, onSlow: (request: SlowRequest) => void): void {
-    Object.assign(this.#slow, { thresholdMs, onSlow });
+  watchSlow(thresholdMs: number, onSlow: OnCall): void {
+    this.#watch.slowMs = thresholdMs;
+    this.#watch.onSlow = onSlow;
+  }
+
+  /** Calls `onCall` for each read and write, until the next call of this method. */
+  watchCalls(onCall: OnCall | undefined): void {
+    this.#watch.onCall = onCall;
   }
 
   /** Of the reads and writes that have ended. */

@@ -36,6 +36,7 @@ const readOnlyCommands: ReadonlySet<string> = new Set([
   'sim',
   'status',
   'token list',
+  'top',
 ]);
 
 /** The flags that neither confirm, force nor widen what a command changes, and that delete nothing. */

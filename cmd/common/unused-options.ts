@@ -7,7 +7,7 @@ import { pathOf } from './hints.ts';
 
 /** The commands that use `--db`, or refuse it. */
 const takesDatabase =
-  /^(?:kv|index|queue|signing-key|issuer|import|export|undo|bench|connect|console|backup (?!keygen)|token (?:create|list))/;
+  /^(?:kv|index|queue|signing-key|issuer|import|export|undo|bench|top|connect|console|backup (?!keygen)|token (?:create|list))/;
 
 /** Whether a command that takes `--db` was given none. */
 export function lacksDatabase(command: Command): boolean {

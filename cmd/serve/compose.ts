@@ -44,7 +44,7 @@ import { peerConnectionsWithin, readDescriptorLimit } from './descriptor-limit.t
 import { findBootstrapBan, requireVolume, storeBootstrapMarker } from './bootstrap-marker.ts';
 import { readMounts } from './mounts.ts';
 import { findExpiries } from './certificates.ts';
-import { startMonitoring } from './monitoring.ts';
+import { nameOfDatabase, startMonitoring } from './monitoring.ts';
 import type { MonitoringDeps } from './monitoring.ts';
 import { startAccess } from './node-access.ts';
 import type { NodeAccess } from './node-access.ts';
@@ -345,6 +345,7 @@ async function openClientPorts(
       keptBackups: parts.backup.kept,
       compaction: parts.compaction,
       scrub: parts.scrub,
+      nameOfDatabase: (database) => nameOfDatabase(parts, database),
       catalog,
       groups: parts.groups.catalog,
       clock,

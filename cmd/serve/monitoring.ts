@@ -34,12 +34,13 @@ export type MonitoringDeps = {
 
 export function startMonitoring(config: NodeConfig, deps: MonitoringDeps): MetricsRouteDeps {
   const { parts, access, clock, logger, opened, onFatal } = deps;
-  const { clusterId, node, gateway, requests, streams } = parts;
+  const { node, gateway, requests, streams } = parts;
   const { log, stateMachine } = parts.stores;
   if (config.slowRequestMs > 0) {
     const onSlow = logSlowRequests({
-      clusterId,
+      guard: access,
       catalog: () => stateMachine.catalog,
+      nameOfDatabase: (database) => nameOfDatabase(parts, database),
       clock,
       logger,
     });
@@ -109,13 +110,17 @@ function sampleGroup({ groups }: NodeParts): GroupSample {
   };
 }
 
+export function nameOfDatabase({ stores }: NodeParts, database: number): string | undefined {
+  return database === 0 ? defaultDatabaseName : stores.stateMachine.catalog.find(database)?.name;
+}
+
 function sampleDatabase(
   parts: NodeParts,
   database: number,
   isLeader: boolean,
 ): DatabaseSample | undefined {
   const { catalog, usage } = parts.stores.stateMachine;
-  const name = database === 0 ? defaultDatabaseName : catalog.find(database)?.name;
+  const name = nameOfDatabase(parts, database);
   if (name === undefined || !catalog.directory.serves(database)) return undefined;
   const { watches, changeFeeds, consumers } = parts.streams.loadOf(database);
   return {

@@ -252,13 +252,24 @@ export class CallWrapper {
 
   #unary(route: RouteOf<Unary>): MethodHandler {
     const meter = this.meters[route.metric];
-    const fail = (call: ServerCall, startedAt: number, error: unknown): void => {
-      meter.end(startedAt, call.head, error);
+    const fail = (
+      call: ServerCall,
+      request: Uint8Array,
+      startedAt: number,
+      error: unknown,
+    ): void => {
+      meter.end(startedAt, error)?.({ head: call.head, method: route, request });
       call.fail(this.toFailure(error));
     };
-    const succeed = (call: ServerCall, startedAt: number, response: object): void => {
-      if (call.tryRespond(encodeResponse(route, response))) meter.end(startedAt, call.head);
-      else fail(call, startedAt, droppedResponseError(route.metric === 'atomic'));
+    const succeed = (
+      call: ServerCall,
+      request: Uint8Array,
+      startedAt: number,
+      response: object,
+    ): void => {
+      if (call.tryRespond(encodeResponse(route, response)))
+        meter.end(startedAt)?.({ head: call.head, method: route, request, response });
+      else fail(call, request, startedAt, droppedResponseError(route.metric === 'atomic'));
     };
     return {
       kind: 'single',
@@ -266,15 +277,15 @@ export class CallWrapper {
         const startedAt = meter.begin();
         try {
           const response = this.run(route, call, call.timeoutMs, request);
-          if (!isPromise(response)) succeed(call, startedAt, response);
+          if (!isPromise(response)) succeed(call, request, startedAt, response);
           else {
             response.then(
-              (message: object) => succeed(call, startedAt, message),
-              (error: unknown) => fail(call, startedAt, error),
+              (message: object) => succeed(call, request, startedAt, message),
+              (error: unknown) => fail(call, request, startedAt, error),
             );
           }
         } catch (error) {
-          fail(call, startedAt, error);
+          fail(call, request, startedAt, error);
         }
       },
     };
@@ -285,9 +296,12 @@ export class CallWrapper {
     // Timed until the first message, because the client sets the pace of the others.
     const startedAt = meter.begin();
     let isTimed = false;
-    const measure = (error?: unknown): void => {
-      if (!isTimed) meter.end(startedAt, call.head, error);
-      else if (error !== undefined) meter.fail(error);
+    const measure = (response: object | undefined, error?: unknown): void => {
+      if (isTimed && error !== undefined) meter.fail(error);
+      else {
+        const report = isTimed ? meter.continue() : meter.end(startedAt, error);
+        report?.({ head: call.head, method: route, request: bytes, response });
+      }
       isTimed = true;
     };
     const pending = this.#beginAudit(route, call, bytes);
@@ -301,9 +315,9 @@ export class CallWrapper {
         clock: this.#deps.clock,
         method: route,
         // A stream can last minutes, so access is rechecked for each message.
-        checkAccess: () => {
+        checkAccess: (message) => {
           access.recheck();
-          measure();
+          measure(message);
         },
         onGone: () => pending?.cancel?.(),
         onEnding: () =>
@@ -312,7 +326,7 @@ export class CallWrapper {
           ),
       });
     } catch (error) {
-      measure(error);
+      measure(undefined, error);
       recordFailure(pending?.record, error);
       call.fail(this.toFailure(error));
     }

@@ -31,6 +31,7 @@ import { GroupService } from './admin/group-service.ts';
 import { Slicer } from '../json/slicer.ts';
 import { relayedHandler } from '../relay/grpc-methods.ts';
 import type { Relay } from '../relay/relay.ts';
+import { TrafficService, type TrafficServiceDeps } from '../traffic/traffic-service.ts';
 import type { KeptBackups } from '../../storage/backup/index.ts';
 
 /** The embedded database omits the optional ports, and does not serve their methods. */
@@ -48,6 +49,7 @@ export type ClientServicesDeps = AdminServiceDeps &
     readonly continuousBackup?: ContinuousBackupPort;
     readonly compaction?: CompactionPort;
     readonly scrub?: ScrubPort;
+    readonly nameOfDatabase?: TrafficServiceDeps['nameOfDatabase'];
   };
 
 export class ClientServices {
@@ -60,6 +62,7 @@ export class ClientServices {
 
   constructor(deps: ClientServicesDeps) {
     const { gateway, openBackup, continuousBackup, compaction, scrub } = deps;
+    const { requests, nameOfDatabase } = deps;
     const services = [
       new KvService({ ...deps, clock: deps.callerClock ?? deps.clock }),
       new BlobService(deps),
@@ -80,6 +83,7 @@ export class ClientServices {
       continuousBackup && new ContinuousBackupService(continuousBackup, deps.groups),
       compaction && { compact: jobHandler(compaction) },
       scrub && { scrub: jobHandler(scrub) },
+      requests && nameOfDatabase && new TrafficService({ ...deps, requests, nameOfDatabase }),
     ] as const;
     const routes = routesOf(services satisfies Complete<typeof services>);
     this.calls = new CallWrapper(deps);

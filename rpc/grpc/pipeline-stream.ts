@@ -207,10 +207,11 @@ export class PipelineStream implements RequestSink {
     const { database, user } = this.#party;
     const hasRoom = load.hasRoom(database, 1, user);
     const isRelayed = hasRoom && this.#deps.isRelayed?.(head) === true;
-    const meter = isRelayed ? undefined : meters[pipelinedMethods[method].metric];
+    const row = pipelinedMethods[method];
+    const meter = isRelayed ? undefined : meters[row.metric];
     const startedAt = meter?.begin() ?? 0;
     if (!hasRoom) {
-      meter?.end(startedAt, head, tooManyRequests);
+      meter?.end(startedAt, tooManyRequests)?.({ head, method: row, request: bytes });
       this.#fail(id, tooManyRequests);
       return;
     }
@@ -218,12 +219,12 @@ export class PipelineStream implements RequestSink {
     try {
       response = this.#deps.run(this.#call, request, isRelayed);
     } catch (error) {
-      meter?.end(startedAt, head, error);
+      meter?.end(startedAt, error)?.({ head, method: row, request: bytes });
       this.#fail(id, error);
       return;
     }
     if (!isPromise(response)) {
-      meter?.end(startedAt, head);
+      meter?.end(startedAt)?.({ head, method: row, request: bytes, response });
       this.#queueResponse(responseOf(id, method, response));
       return;
     }
@@ -233,8 +234,8 @@ export class PipelineStream implements RequestSink {
     load.add(database, 1, user);
     this.#openRequests += weight;
     this.#openBytes += bytes.length;
-    const leave = (error?: unknown): void => {
-      meter?.end(startedAt, head, error);
+    const leave = (resolved: object | undefined, error?: unknown): void => {
+      meter?.end(startedAt, error)?.({ head, method: row, request: bytes, response: resolved });
       load.add(database, -1, user);
       this.#openRequests -= weight;
       this.#openBytes -= bytes.length;
@@ -242,11 +243,11 @@ export class PipelineStream implements RequestSink {
     };
     response.then(
       (resolved: object) => {
-        leave();
+        leave(resolved);
         this.#queueResponse(responseOf(id, method, resolved));
       },
       (error: unknown) => {
-        leave(error);
+        leave(undefined, error);
         this.#fail(id, error);
       },
     );

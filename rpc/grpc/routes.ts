@@ -188,7 +188,7 @@ export function requireAccess(
 ): void {
   if (prefixes !== undefined && allowsPrefixes !== true) {
     throw new PermissionDeniedError(
-      'a token with key prefixes cannot use queues or schedules, or manage indexes or signing keys',
+      'a token with key prefixes cannot use queues or schedules, manage indexes or signing keys, or sample traffic',
     );
   }
   if (isReadOnly && access === 'write') throw new PermissionDeniedError('the token is read-only');

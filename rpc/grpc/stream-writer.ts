@@ -30,8 +30,8 @@ export type StreamWriterDeps = {
   readonly method: Parameters<typeof encodeResponse>[0];
   /** Called before the client can learn that a stream without a `last` message has ended. */
   readonly onEnding?: () => void;
-  /** Throws if the client is no longer authorized. */
-  readonly checkAccess?: () => void;
+  /** Called before each message. Throws if the client is no longer authorized. */
+  readonly checkAccess?: (message: object) => void;
   /** Called if the client leaves while the generator is waiting, which it may do indefinitely. */
   readonly onGone?: () => void;
 };
@@ -50,7 +50,7 @@ export async function writeStream(
   // `onCancelled` does not fire for an earlier cancellation.
   if (call.isCancelled) deps.onGone?.();
   for await (const message of messages) {
-    deps.checkAccess?.();
+    deps.checkAccess?.(message);
     if (call.isCancelled) break;
     if (isLast(message)) {
       if (call.tryRespond(message.last)) return;

@@ -27,6 +27,8 @@ export type HttpRequest = HttpHead & {
   onAbort?: (() => void) | undefined;
 };
 
+export type RangeSize = { readonly entries: number; readonly bytes: number };
+
 export type HttpResponse = ResponseHead & {
   /**
    * Complete, or streamed. The next chunk is pulled once the previous one is flushed, and the iterator is always
@@ -36,6 +38,8 @@ export type HttpResponse = ResponseHead & {
   readonly body: Uint8Array | AsyncIterable<Uint8Array>;
   /** For a body that never ends by itself. Called at most once, and must end the body so that its client resumes. */
   readonly onDraining?: (() => void) | undefined;
+  /** Of a streamed read of KV Connect, whose body the meter cannot inspect. */
+  readonly rangeSizes?: readonly RangeSize[];
 };
 
 export type BufferedResponse = HttpResponse & { readonly body: Uint8Array };

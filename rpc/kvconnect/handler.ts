@@ -152,21 +152,21 @@ class KvConnect {
     try {
       const response = respond(request);
       if (!isPromise(response)) {
-        meter.end(startedAt, request);
+        meter.end(startedAt)?.({ head: request, request: request.body, response });
         return response;
       }
       return response.then(
         (resolved) => {
-          meter.end(startedAt, request);
+          meter.end(startedAt)?.({ head: request, request: request.body, response: resolved });
           return resolved;
         },
         (error: unknown) => {
-          meter.end(startedAt, request, error);
+          meter.end(startedAt, error)?.({ head: request, request: request.body });
           return onError(error);
         },
       );
     } catch (error) {
-      meter.end(startedAt, request, error);
+      meter.end(startedAt, error)?.({ head: request, request: request.body });
       return onError(error);
     }
   }

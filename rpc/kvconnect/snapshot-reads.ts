@@ -33,7 +33,7 @@ import {
 import { ClientData } from '../../service/index.ts';
 import type { Gateway, Grant, HandlerGateway, KeyReads } from '../../service/index.ts';
 import { textResponse } from '../http/http-port.ts';
-import type { HttpResponse, HttpRequest } from '../http/http-port.ts';
+import type { HttpResponse, HttpRequest, RangeSize } from '../http/http-port.ts';
 import type { WireRange } from './datapath-decoder.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import { decodeSnapshotRead, requireSize } from './datapath-decoder.ts';
@@ -79,7 +79,7 @@ type ReadCall = {
 type Hold = Party & { bytes: number };
 
 type Measured = {
-  readonly rangeBytes: readonly number[];
+  readonly rangeSizes: readonly RangeSize[];
   readonly held: readonly (readonly ListedEntry[])[] | undefined;
 };
 
@@ -201,19 +201,20 @@ export class SnapshotReads {
     try {
       const measured = await this.#measure(call, view, hold);
       if (measured === undefined) return clientDisconnected;
-      const { held, rangeBytes } = measured;
+      const { held, rangeSizes } = measured;
       // The node may have diverged meanwhile (rule H-2).
       if (this.#gateway.isDiverged) throw new DivergedError();
       if (held !== undefined) {
         const parts = held.flatMap((entries, position) => [
-          encodeRangeHeader(rangeBytes[position] ?? 0),
+          encodeRangeHeader(rangeSizes[position]?.bytes ?? 0),
           encodeRangeEntries(entries),
         ]);
         return { status: 200, contentType, body: Buffer.concat([...parts, call.end]) };
       }
       isStreamed = true;
-      const chunks = this.#streamRanges(call, view, rangeBytes);
-      return { status: 200, contentType, body: releasing(chunks, () => this.#close(call, view)) };
+      const chunks = this.#streamRanges(call, view, rangeSizes);
+      const body = releasing(chunks, () => this.#close(call, view));
+      return { status: 200, contentType, body, rangeSizes };
     } finally {
       this.#heldBytes.add(hold.database, -hold.bytes, hold.user);
       if (!isStreamed) this.#close(call, view);
@@ -227,7 +228,7 @@ export class SnapshotReads {
     hold: Hold,
   ): Promise<Measured | undefined> {
     const { signal } = request;
-    const rangeBytes: number[] = [];
+    const rangeSizes: RangeSize[] = [];
     let held: ListedEntry[][] | undefined = [];
     for (const range of ranges) {
       const entries: ListedEntry[] = [];
@@ -242,10 +243,10 @@ export class SnapshotReads {
         else held = undefined;
       }
       this.#countRange({ grant }, count);
-      rangeBytes.push(bytes);
+      rangeSizes.push({ entries: count, bytes });
       held?.push(entries);
     }
-    return { rangeBytes, held };
+    return { rangeSizes, held };
   }
 
   #tryHold(hold: Hold, bytes: number): boolean {
@@ -259,11 +260,11 @@ export class SnapshotReads {
   async *#streamRanges(
     { grant, ranges, end }: ReadCall,
     view: ReadView,
-    rangeBytes: readonly number[],
+    rangeSizes: readonly RangeSize[],
   ): AsyncGenerator<Uint8Array, void, undefined> {
     const endsAt = this.#clock.monotonic() + streamedReadMsMax;
     for (const [position, range] of ranges.entries()) {
-      const announced = rangeBytes[position] ?? 0;
+      const announced = rangeSizes[position]?.bytes ?? 0;
       yield encodeRangeHeader(announced);
       let sent = 0;
       for await (const entries of chunksOf(view, grant.database, range)) {
@@ -340,7 +341,7 @@ function findLists(
 }
 
 /** [K, K 00): how Deno reads one key. */
-function isExactKey({ start, end }: WireRange): boolean {
+export function isExactKey({ start, end }: WireRange): boolean {
   const { length } = start;
   if (end.length !== length + 1 || end[length] !== 0) return false;
   for (let at = 0; at < length; at += 1) if (start[at] !== end[at]) return false;
@@ -348,7 +349,7 @@ function isExactKey({ start, end }: WireRange): boolean {
 }
 
 /** [K, ff) with limit 1: how `@deno/kv` reads one key. */
-function isKeyOrNext({ start, end, limit, reverse }: WireRange): boolean {
+export function isKeyOrNext({ start, end, limit, reverse }: WireRange): boolean {
   return limit === 1 && !reverse && end.length === 1 && end[0] === 0xff && start[0] !== 0xff;
 }
 

@@ -1,5 +1,6 @@
 /** Puts the relay in front of the gRPC handlers, which also serve gRPC-Web, the JSON API and pipelines. */
 import {
+  adminMethods,
   backupMethods,
   DatabaseMovingError,
   indexMethods,
@@ -27,6 +28,12 @@ const { Settle, DeleteSchedule, Release } = queueMethods;
 const { DropIndex } = indexMethods;
 const { RemoveIssuer, RemoveSigningKey } = signingKeyMethods;
 
+/** These ask about the node that they reach. */
+const ownPaths: ReadonlySet<string> = new Set([
+  kvMethods.Probe.path,
+  adminMethods.SampleTraffic.path,
+]);
+
 /** The methods that a node of an older release lacks. The entry node refuses them, so that the error names the cause (N-9). */
 const newMethods = new Map<string, Feature>([
   [Release.path, { name: 'the release of held jobs', version: featureVersions.heldCopies }],
@@ -53,9 +60,7 @@ const absenceTests = new Map<string, (response: Uint8Array) => boolean>([
 export function relayedHandler(path: string, route: Route, { relay, calls }: Deps): MethodHandler {
   const handler = calls.wrap(route);
   const isData = route.access === 'read' || route.access === 'write';
-  // A probe asks about the node that it reaches.
-  if (isData ? route.path === kvMethods.Probe.path : path !== backupMethods.Save.path)
-    return handler;
+  if (isData ? ownPaths.has(route.path) : path !== backupMethods.Save.path) return handler;
   const isLongLived =
     route.streams === 'both' || (route.streams === 'responses' && route.isLongLived === true);
   relay.add({

@@ -110,6 +110,20 @@ export class AdminClient {
     return { isRunning: running, ...status };
   }
 
+  /** Like `compact`. The timeout begins when the sample should end. */
+  async sampleTraffic(
+    address: string,
+    request: wire.SampleTrafficRequest,
+  ): Promise<wire.SampleTrafficResponse> {
+    const node = this.#member(address, request.durationMs + this.#timeoutMs);
+    return await call(node, adminMethods.SampleTraffic, request);
+  }
+
+  /** Returns the nodes that serve the client's databases. Tries the endpoints in turn. */
+  async servingNodes(): Promise<readonly wire.ServingNode[]> {
+    return (await call(this, adminMethods.SampleTraffic, {})).nodes;
+  }
+
   /** Makes a unary call, and retries it while `mayRetry` allows and time remains. */
   async call(
     path: string,
@@ -156,14 +170,16 @@ export class AdminClient {
     for (const channel of this.#channels.values()) channel.close();
   }
 
-  #member(address: string): Sender {
+  #member(address: string, timeoutMs = this.#timeoutMs): Sender {
     const places = { namedBy: this.#leader ?? this.#endpoint(), endpoints: this.#endpoints };
     const endpoint = locateMember(address, places);
-    return { call: (path, request) => this.#attempt(endpoint, this.#deadline(), path, request) };
+    return {
+      call: (path, request) => this.#attempt(endpoint, this.#deadline(timeoutMs), path, request),
+    };
   }
 
-  #deadline(): MonotonicMs {
-    return asMonotonicMs(this.#clock.monotonic() + this.#timeoutMs);
+  #deadline(timeoutMs = this.#timeoutMs): MonotonicMs {
+    return asMonotonicMs(this.#clock.monotonic() + timeoutMs);
   }
 
   #attempt(

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { NoLeaderError } from '../../../api/index.ts';
+import { kvMethods, NoLeaderError, PermissionDeniedError } from '../../../api/index.ts';
 import { logSlowRequests } from '../../../cmd/serve/slow-requests.ts';
 import { RequestMeter } from '../../../rpc/index.ts';
-import type { SlowRequest } from '../../../rpc/index.ts';
-import { defaultDatabaseId } from '../../../api/model/index.ts';
+import { defaultDatabaseId, encodeKey } from '../../../api/model/index.ts';
+import { CatalogAccess } from '../../../service/index.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import {
   CATALOG_CLUSTER,
@@ -16,14 +16,26 @@ import { captureLog } from '../single-node.ts';
 
 const anonymous = grpc(undefined);
 
-function grpc(token: string | undefined, database?: string): SlowRequest['head'] {
-  return { authorization: token && `Bearer ${token}`, database, cluster: undefined };
+function grpc(token: string | undefined, database?: string) {
+  const head = { authorization: token && `Bearer ${token}`, database, cluster: undefined };
+  return { head, method: kvMethods.Get, request: new Uint8Array() };
 }
 
-function http(token: string, id: string): SlowRequest['head'] {
-  const header = (name: string) => (name === 'authorization' ? `Bearer ${token}` : id);
-  return { method: 'POST', path: '/v2/snapshot_read', header, identity: {} };
+function http(token: string, id: string) {
+  const headers = { authorization: `Bearer ${token}`, 'x-denokv-version': '3' };
+  const header = (name: string) => headers[name] ?? id;
+  const head = { method: 'POST', path: '/v2/snapshot_read', header, identity: {} };
+  return { head, request: new Uint8Array() };
 }
+
+function commit(token: string, ...paths: string[]) {
+  const value = { data: Buffer.from('private value'), encoding: 3 };
+  const mutations = paths.map((path) => ({ kind: 1, key: encodeKey(path.split('/')), value }));
+  const { Atomic: method } = kvMethods;
+  return { ...grpc(token), method, request: method.request.encode({ mutations }).finish() };
+}
+
+const nameOfDatabase = (database: number) => ['default', 'shop'][database];
 
 function open() {
   const clock = new ManualClock();
@@ -34,9 +46,18 @@ function open() {
   const { logger, lines } = captureLog();
   const requests = new RequestMeter(clock);
   const catalog = () => fixture.catalog;
-  requests.watchSlow(500, logSlowRequests({ clusterId: CATALOG_CLUSTER, catalog, clock, logger }));
-  const take = (ms: number, head = anonymous, error?: Error, meter = requests.operations.get) =>
-    meter.end(meter.begin() - ms, head, error);
+  const guard = new CatalogAccess({
+    clusterId: CATALOG_CLUSTER,
+    catalog,
+    clock,
+    gateway: { state: { now: 0 } },
+    hasState: true,
+    ageMs: () => 0,
+    hasLease: () => true,
+  });
+  requests.watchSlow(500, logSlowRequests({ guard, catalog, nameOfDatabase, clock, logger }));
+  const take = (ms: number, messages = anonymous, error?: Error, meter = requests.operations.get) =>
+    meter.end(meter.begin() - ms, error)?.(messages);
   const logged = () => lines.map((line) => JSON.parse(line) as Record<string, unknown>);
   return { clock, requests, take, lines, logged };
 }
@@ -52,7 +73,7 @@ test('a request is logged from the threshold on, unless it is a stream', () => {
 });
 
 test.each([
-  [anonymous, undefined, 'default'],
+  [anonymous, undefined, undefined],
   [grpc('secret-of-shop'), tokenIdOf(1), 'shop'],
   [grpc('secret-of-admin', 'shop'), tokenIdOf(2), 'shop'],
   [grpc('secret-of-admin', 'misplaced-secret'), tokenIdOf(2), undefined],
@@ -70,6 +91,25 @@ test.each([
     [tokenId, database],
   ]);
   expect(lines.join('')).not.toContain('secret');
+});
+
+test('the line has the first key part with the most entries, and no later part or value', () => {
+  const { take, lines, logged } = open();
+  take(600, commit('secret-of-shop', 'counts/private', 'orders/private/1', 'orders/private/2'));
+  take(600, commit('secret-of-shop', `\n${'a'.repeat(1000)}`), new NoLeaderError());
+  expect(logged()).toMatchObject([
+    { database: 'shop', prefix: 'orders/', entries: 3 },
+    { prefix: `%0A${'a'.repeat(60)}…/`, entries: 1, code: 'NO_LEADER' },
+  ]);
+  expect(lines.join('')).not.toContain('private');
+});
+
+test('a refused or malformed request is logged without keys', () => {
+  const { take, logged } = open();
+  take(600, commit('mistyped-secret', 'orders/1'), new NoLeaderError());
+  take(600, commit('secret-of-shop', 'orders/1'), new PermissionDeniedError('no'));
+  take(600, { ...commit('secret-of-shop'), request: Buffer.of(0x0f) });
+  expect(logged().map(({ prefix }) => prefix)).toEqual([undefined, undefined, undefined]);
 });
 
 test('at most 10 lines are logged in 10 seconds, and the next one counts the others', () => {

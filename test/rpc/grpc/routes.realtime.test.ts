@@ -66,6 +66,7 @@ describe.each(['own', 'library', 'in-process'] as const)('the %s server', (kind)
         continuousBackup: unused,
         compaction: unused,
         scrub: unused,
+        nameOfDatabase: () => undefined,
         onBug: (error) => expect.unreachable(String(error)),
       },
     );

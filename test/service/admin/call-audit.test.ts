@@ -132,6 +132,7 @@ test('every method of the Admin and Backup services is audited, but those that o
     'Status',
     'Members',
     'FindUnshipped',
+    'SampleTraffic',
     'ListDatabases',
     'ListTokens',
     'ListGroups',

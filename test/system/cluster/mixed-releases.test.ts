@@ -41,6 +41,7 @@ const script = `
   cluster read-leases off --group $GROUP
   compact --group $GROUP
   scrub --group $GROUP
+  top --interval 100ms ? UNAVAILABLE,UPGRADE_REQUIRED
   db create $DB --group $GROUP
   db quota $DB --size 1GiB --writes 5000
   db list
@@ -123,7 +124,7 @@ async function run(node, text, variables = {}) {
     const failure =
       code === 11 || code === 12 ? 'findings' : /"code": ?"(\w+)"/.exec(io.stderr)?.[1];
     expect(
-      code === 0 || failure === refusals,
+      code === 0 || refusals.split(',').includes(failure),
       `${variables.DB}: ${args.join(' ')}: ${io.stderr}`,
     ).toBe(true);
     output = io.stdout;
