@@ -17,6 +17,7 @@ export * from './peer-errors.ts';
 export type * from './placement.ts';
 export * from './message-states.ts';
 export * from './queue-limits.ts';
+export * from './schedule-runs.ts';
 export * from './status-codec.ts';
 export type * from './status.ts';
 export * from './token-kinds.ts';

@@ -27,5 +27,6 @@ export const queueMethods = /* @__PURE__ */ withPolicies(Queue, {
   Release: { access: 'write', retry: 'idempotent', metric: 'queue_write', audit: 'queue.release' },
   SetSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
   DeleteSchedule: { access: 'write', retry: 'idempotent', metric: 'queue_write' },
+  RunSchedule: { access: 'write', retry: 'write', metric: 'queue_write', audit: 'schedule.run' },
   ListSchedules: { access: 'read', retry: 'read', metric: 'queue_read' },
 });

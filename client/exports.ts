@@ -10,7 +10,7 @@ export type { KvDeadLetter, KvLeasedMessage, KvQueuedMessage } from './queue-req
 export type { KvReceivedMessage } from './queue.ts';
 export type { KvMessage, KvQueueHandler } from './queue-listener.ts';
 export type { KvCronSchedule } from './internal/cron-object.ts';
-export type { KvSchedule, KvScheduleOptions } from './schedules.ts';
+export type { KvRunResult, KvSchedule, KvScheduleOptions, KvScheduleRun } from './schedules.ts';
 export type { KvTransaction } from './transaction/transaction.ts';
 export type { KvConnection, KvConnectionState } from './core/connection.ts';
 export type { KvCurrentUser, KvUserStatus } from './core/current-user.ts';

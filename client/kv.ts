@@ -30,8 +30,8 @@ import { holdsKeys, isPlaced } from './order/held-keys.ts';
 import { KvQueue } from './queue.ts';
 import { handleMessages } from './queue-listener.ts';
 import type { BeginCommit, KvQueueHandler } from './queue-listener.ts';
-import { deleteSchedule, listSchedules, setSchedule } from './schedules.ts';
-import type { KvSchedule, KvScheduleOptions } from './schedules.ts';
+import { deleteSchedule, listSchedules, runSchedule, setSchedule } from './schedules.ts';
+import type { KvRunResult, KvSchedule, KvScheduleOptions } from './schedules.ts';
 import type { Delivery } from './transaction/attempt.ts';
 import { runTransaction } from './transaction/start.ts';
 import { iterableStream } from './internal/iterable-stream.ts';
@@ -463,7 +463,16 @@ export class Kv {
     return await deleteSchedule(this.#calls, name, options);
   }
 
-  /** Lists the schedules by name. */
+  /**
+   * Enqueues a schedule's value now, by the same rules as a tick, and does not wait for the run. With `skipIfQueued` or an
+   * ordering key, the run overlaps no other. If nothing was enqueued, `ok` is false and `reason` says why.
+   */
+  async runSchedule(name: string, options: KvCallOptions = {}): Promise<KvRunResult> {
+    checkArguments('kv.runSchedule', arguments, this.#scope);
+    return await runSchedule(this.#calls, name, options);
+  }
+
+  /** Lists the schedules by name, each with its last runs. */
   async schedules(options: KvCallOptions = {}): Promise<KvSchedule[]> {
     checkArguments('kv.schedules', arguments, this.#scope);
     return await listSchedules(this.#calls, options);

@@ -201,6 +201,7 @@ export {
   attemptsOfMessage,
   decodeQueuedMessage,
   isLastAttempt,
+  isRunMessage,
   leaseOfMessage,
 } from './kv/queue/queued-message.ts';
 export type { QueuedMessage } from './kv/queue/queued-message.ts';
@@ -213,7 +214,7 @@ export {
   versionOfChange,
 } from './kv/commands/command-checks.ts';
 export { findScheduleProblem, findZoneProblem, parseTiming } from './kv/schedule/cron.ts';
-export { readFailedRunMs } from './kv/schedule/failed-runs.ts';
+export { readRuns } from './kv/queue/run-record.ts';
 export { findImportRecordProblem, readImportRecord } from './kv/import-records.ts';
 export { emptyHold, isHeldBack, readHold, type Hold } from './kv/queue/hold-record.ts';
 export { encodeSchedule, readSchedules, type StoredSchedule } from './kv/queue/schedule-record.ts';

@@ -14,6 +14,7 @@ export * from './issuer-guard.ts';
 export * from './key-codec.ts';
 export * from './load.ts';
 export * from './mutation-traits.ts';
+export * from './schedule-run.ts';
 export * from './selector.ts';
 export type * from './usage.ts';
 export { resultAllowanceOf } from './usage.ts';

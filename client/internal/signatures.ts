@@ -147,6 +147,7 @@ const signatures = {
   'kv.queue': own(listen),
   'kv.schedule': own(null, null, null, { ...schedule, ...call }),
   'kv.unschedule': own(null, call),
+  'kv.runSchedule': own(null, call),
   'kv.schedules': own(call),
   'kv.createIndex': own(null, { ...index, ...call }),
   'kv.indexes': own(call),

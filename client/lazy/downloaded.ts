@@ -11,6 +11,6 @@ export { followChanges } from '../core/streams/changes.ts';
 export { createIndex, listIndexes, withIndexes } from '../indexes.ts';
 export { describeCommit } from '../internal/describe-commit.ts';
 export { handleMessages } from '../queue-listener.ts';
-export { deleteSchedule, listSchedules, setSchedule } from '../schedules.ts';
+export { deleteSchedule, listSchedules, runSchedule, setSchedule } from '../schedules.ts';
 export { runTransaction } from '../transaction/start.ts';
 export { withQueueCalls } from '../with-queue-calls.ts';

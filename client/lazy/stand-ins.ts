@@ -48,6 +48,9 @@ export const setSchedule: Parts['setSchedule'] = (calls, given, options) =>
 export const deleteSchedule: Parts['deleteSchedule'] = (calls, name, options) =>
   withParts(calls, options, (parts, own) => parts.deleteSchedule(calls, name, own));
 
+export const runSchedule: Parts['runSchedule'] = (calls, name, options) =>
+  withParts(calls, options, (parts, own) => parts.runSchedule(calls, name, own));
+
 export const listSchedules: Parts['listSchedules'] = (calls, options) =>
   withParts(calls, options, (parts, own) => parts.listSchedules(calls, own));
 

@@ -173,6 +173,7 @@ wrap<Omit<Kv, 'listenQueue' | 'advanceTime' | 'asUser' | 'renewToken'>>(Kv.proto
   enqueue: request,
   schedule: request,
   unschedule: request,
+  runSchedule: request,
   schedules: request,
   createIndex: request,
   indexes: request,

@@ -1,4 +1,5 @@
 /** Examines the schedules and queues for `doctor`. No node's status has them, so it asks each database. */
+import { decodeRun } from '../../api/index.ts';
 import { KvorumError } from '../../base/errors.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import {
@@ -49,11 +50,17 @@ async function examineDatabase(context: Context, database: string): Promise<Diag
   const own = client.forDatabase(database);
   const { queues } = own;
   const held = await readHeldJobs(own);
-  const all = await queues.schedules({ withFailures: true });
+  const all = await queues.schedules({ withRuns: true });
   const schedules = all.filter(({ isHeldBack }) => isHeldBack !== true);
   const topics = [...new Set(schedules.map(({ topic }) => topic))];
   const pages = await mapConcurrently(topics, atOnceMax, (topic) => queues.statsPage({ topic }));
   const idle = checkSchedules({ database, schedules, queues: pages.flat() }, clock.wall());
-  const { findings, unexamined } = await examineDeadLetters(context, database, all);
+  const jobs = all.map(({ name, topic, isHeldBack, lastRuns }) => ({
+    name,
+    topic,
+    isHeldBack,
+    runs: lastRuns?.runs.map(decodeRun),
+  }));
+  const { findings, unexamined } = await examineDeadLetters(context, database, jobs);
   return { findings: [...findings, ...checkHeldJobs(database, held), ...idle], unexamined };
 }

@@ -31,6 +31,7 @@ const readOnlyCommands: ReadonlySet<string> = new Set([
   'queue length',
   'queue peek',
   'queue schedule list',
+  'queue schedule runs',
   'queue stats',
   'signing-key list',
   'sim',

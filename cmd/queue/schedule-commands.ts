@@ -1,7 +1,7 @@
 /** The `queue schedule` commands. */
 import { Command } from 'commander';
 import { formatTime } from '../../base/format.ts';
-import { isOrderingKey, orderingKeyRule } from '../../api/index.ts';
+import { decodeRun, isOrderingKey, orderingKeyRule } from '../../api/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
 import { choiceOption } from '../common/choice-option.ts';
 import type { Context, Run } from '../common/context.ts';
@@ -12,6 +12,9 @@ import { parseChoice } from '../input/choice.ts';
 import { valueOf } from '../input/parsed.ts';
 import { valueToText } from '../kv/value-display.ts';
 import { messageTypes, readMessage } from '../kv/value-syntax.ts';
+import { listRuns, runNow } from './schedule-runs.ts';
+
+const nameHelp = 'name of the schedule, or of a cron job';
 
 const help = `
 Quote the cron expression. It has the minute, hour, day of month, month and day of week (0 is Sunday).
@@ -19,6 +22,8 @@ Quote the cron expression. It has the minute, hour, day of month, month and day 
 Examples:
   kvorum queue schedule set report "30 6 * * MON-FRI" "{'to':'ada'}" --time-zone Europe/Berlin
   kvorum queue schedule list
+  kvorum queue schedule runs report
+  kvorum queue schedule run report
   kvorum queue schedule delete report`;
 
 type SetOptions = Readonly<Record<'type' | 'topic' | 'timeZone', string>> & {
@@ -28,8 +33,20 @@ type SetOptions = Readonly<Record<'type' | 'topic' | 'timeZone', string>> & {
 
 export function scheduleCommand(run: Run): Command {
   const list = new Command('list')
-    .description('list the schedules and their next ticks')
+    .description('list the schedules, with their last runs and next ticks')
     .action((_: unknown, command: Command) => run(command, listSchedules));
+  const runs = new Command('runs')
+    .description("list a schedule's last runs and skipped ticks, newest first")
+    .argument('<name>', nameHelp)
+    .action((name: string, _: unknown, command: Command) =>
+      run(command, (context) => listRuns(context, name)),
+    );
+  const now = new Command('run')
+    .description("enqueue a schedule's message now; exits with 4 if the schedule would skip a tick")
+    .argument('<name>', nameHelp)
+    .action((name: string, _: unknown, command: Command) =>
+      run(command, (context) => runNow(context, name)),
+    );
   const remove = new Command('delete')
     .description('delete a schedule; the messages that it has enqueued stay')
     .argument('<name>', 'name of the schedule')
@@ -41,6 +58,8 @@ export function scheduleCommand(run: Run): Command {
     .addHelpText('after', help)
     .addCommand(setCommand(run))
     .addCommand(list)
+    .addCommand(runs)
+    .addCommand(now)
     .addCommand(remove);
 }
 
@@ -74,17 +93,27 @@ function setCommand(run: Run): Command {
 }
 
 async function listSchedules({ client, output, options }: Context): Promise<ExitCode> {
-  const schedules = await client.queues.schedules();
-  const rows = schedules.map(({ name, cron, timeZone, topic, nextTickMs, payload, isHeldBack }) => [
-    name,
-    cron,
-    timeZone,
-    topic === '' ? '(no name)' : topic,
-    isHeldBack === true ? 'held back' : formatTime(nextTickMs),
-    valueToText({ encoding: 'v8', bytes: payload }),
-  ]);
+  const schedules = (await client.queues.schedules({ withRuns: true })).map((schedule) => ({
+    lastRun: schedule.lastRuns?.runs.map(decodeRun).find(({ outcome }) => outcome !== 'skipped'),
+    ...schedule,
+  }));
+  const rows = schedules.map(
+    ({ name, cron, timeZone, topic, nextTickMs, payload, isHeldBack, lastRun }) => [
+      name,
+      cron,
+      timeZone,
+      topic === '' ? '(no name)' : topic,
+      isHeldBack === true ? 'held back' : formatTime(nextTickMs),
+      lastRun?.outcome ?? '–',
+      valueToText({ encoding: 'v8', bytes: payload }),
+    ],
+  );
   await output.printResult(
-    formatTable(['NAME', 'CRON', 'TIME ZONE', 'QUEUE', 'NEXT TICK', 'VALUE'], rows, options),
+    formatTable(
+      ['NAME', 'CRON', 'TIME ZONE', 'QUEUE', 'NEXT TICK', 'LAST RUN', 'VALUE'],
+      rows,
+      options,
+    ),
     schedules.map(({ name, cron, timeZone, topic, skipIfQueued, nextTickMs, ...message }) => ({
       name,
       cron,
@@ -94,6 +123,7 @@ async function listSchedules({ client, output, options }: Context): Promise<Exit
       ...(message.orderingKey !== '' && { orderingKey: message.orderingKey }),
       nextTickMs,
       ...(message.isHeldBack === true && { isHeldBack: true }),
+      lastRun: message.lastRun,
       backoffSchedule: message.backoffSchedule?.intervalsMs ?? [],
       value: valueToJson({ encoding: 'v8', bytes: message.payload }),
     })),

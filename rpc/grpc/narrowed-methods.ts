@@ -101,6 +101,7 @@ export const narrowedRules: {
   PurgeDeadLetters: 'denied',
   SetSchedule: 'denied',
   DeleteSchedule: 'denied',
+  RunSchedule: 'denied',
   Release: 'denied',
   ListSchedules: 'denied',
 

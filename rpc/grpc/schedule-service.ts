@@ -1,5 +1,6 @@
 /** The handlers of the Queue service for schedules. */
-import { InvalidRequestError } from '../../api/index.ts';
+import { encodeRun, InvalidRequestError } from '../../api/index.ts';
+import { featureVersions, noRunReasons } from '../../api/model/index.ts';
 import { requireValid } from '../../api/wire/index.ts';
 import type { MonotonicMs } from '../../base/brand.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -11,8 +12,8 @@ import {
   findScheduleProblem,
   findZoneProblem,
   parseTiming,
-  readFailedRunMs,
   readHold,
+  readRuns,
   readSchedules,
 } from '../../storage/index.ts';
 import type {
@@ -25,6 +26,7 @@ import type {
 import { decodeBackoff, decodeTopic } from '../codec/enqueue-codec.ts';
 import { toRefusalError } from '../codec/refusals.ts';
 import type { QueueService } from './queue-service.ts';
+import type { Action } from './routes.ts';
 
 type Deps = {
   readonly clock: Clock;
@@ -35,10 +37,12 @@ type Deps = {
 export class ScheduleService {
   readonly #deps: Omit<Deps, 'gateway'>;
   readonly #data: ClientData;
+  readonly #clusterVersion: () => number;
 
   constructor(deps: Deps) {
     this.#deps = deps;
     this.#data = new ClientData(deps);
+    this.#clusterVersion = () => deps.gateway.state.clusterVersion;
   }
 
   async setSchedule(
@@ -79,8 +83,25 @@ export class ScheduleService {
     return { existed };
   }
 
+  runSchedule({ name }: wire.RunScheduleRequest): Action<Promise<wire.IRunScheduleResponse>> {
+    return {
+      describe: (database) => ({ database, name }),
+      run: async (deadline, access) => {
+        // This also keeps an invalid name out of the log.
+        if ((await this.#find(access, name, deadline)) === undefined)
+          return { reason: noRunReasons.indexOf('notFound') };
+        const command = { kind: 'runSchedule', database: access.database, name } as const;
+        const result = await this.#data.write(access, command, { deadline });
+        if (result.kind === 'rejected') throw toRefusalError(result);
+        invariant(result.kind === 'runRequested', 'runSchedule returned another kind of result');
+        const { tickMs, isBehind, reason } = result;
+        return { tickMs, isBehind, reason };
+      },
+    };
+  }
+
   async listSchedules(
-    { eventual, withFailures }: wire.ListSchedulesRequest,
+    { eventual, withRuns }: wire.ListSchedulesRequest,
     deadline: MonotonicMs,
     access: Grant,
   ): Promise<wire.IListSchedulesResponse> {
@@ -90,11 +111,12 @@ export class ScheduleService {
       async (view, slot) => {
         const hold = await readHold(view, slot);
         const listed: wire.ISchedule[] = [];
+        const hasRuns = withRuns && this.#clusterVersion() >= featureVersions.scheduleRuns;
         for (const schedule of await readSchedules(view, slot)) {
-          const failure = withFailures && {
-            failedRunMs: await readFailedRunMs(view, slot, schedule),
+          const runs = hasRuns && {
+            lastRuns: { runs: (await readRuns(view, slot, schedule.name)).map(encodeRun) },
           };
-          listed.push({ ...toWireSchedule(schedule, hold), ...failure });
+          listed.push({ ...toWireSchedule(schedule, hold), ...runs });
         }
         return listed;
       },
@@ -120,7 +142,7 @@ export class ScheduleService {
     access: Grant,
     command: ScheduleCommand,
     deadline: MonotonicMs,
-  ): Promise<ScheduleResult> {
+  ): Promise<Extract<ScheduleResult, { kind: 'scheduleChanged' }>> {
     const result = await this.#data.write(access, command, { deadline });
     if (result.kind === 'rejected') throw toRefusalError(result);
     invariant(

@@ -24,7 +24,7 @@ import type { Relay } from './relay.ts';
 
 type Deps = { readonly relay: Relay; readonly calls: CallWrapper; readonly clock: Clock };
 
-const { Settle, DeleteSchedule, Release } = queueMethods;
+const { Settle, DeleteSchedule, Release, RunSchedule } = queueMethods;
 const { DropIndex } = indexMethods;
 const { RemoveIssuer, RemoveSigningKey } = signingKeyMethods;
 
@@ -37,6 +37,7 @@ const ownPaths: ReadonlySet<string> = new Set([
 /** The methods that a node of an older release lacks. The entry node refuses them, so that the error names the cause (N-9). */
 const newMethods = new Map<string, Feature>([
   [Release.path, { name: 'the release of held jobs', version: featureVersions.heldCopies }],
+  [RunSchedule.path, { name: 'running a schedule now', version: featureVersions.scheduleRuns }],
 ]);
 
 const absenceTests = new Map<string, (response: Uint8Array) => boolean>([

@@ -121,6 +121,9 @@ export class Assignment {
     }
   }
 
+  /** See `QueueFeedDeps`. */
+  readonly #now = (): number => Math.max(this.#deps.clock.wall(), this.#deps.state.now);
+
   queueOf(slot: Slot, topic: string): DispatchedQueue {
     const { clock, state, onFailure } = this.#deps;
     const name = queueNameOf({ slot, topic });
@@ -130,7 +133,7 @@ export class Assignment {
       { slot, topic },
       {
         clock,
-        now: () => Math.max(clock.wall(), state.now),
+        now: this.#now,
         openView: state.openView,
         isClaimed: (key) => this.#claims.byKey.has(key),
         onHeldBack: () => void this.#heldBack.add(queue),
@@ -209,8 +212,9 @@ export class Assignment {
       const queue = this.#queues.get(queueNameOf(claim.key));
       if (queue === undefined) continue;
       const { key, attempts, loggedMs } = claim;
+      const isRun = claim.startedMs !== undefined;
       // A claim does not know if its attempt is the last, and a needless ping costs only a round trip.
-      queue.feed.onChanged({ key, attempts, leaseMs: loggedMs, isLast: true });
+      queue.feed.onChanged({ key, attempts, leaseMs: loggedMs, isLast: true, isRun });
       this.#serveSoon(queue);
     }
   }
@@ -287,7 +291,9 @@ export class Assignment {
       }
       const claims = assigned.get(consumer) ?? [];
       done += claims.length === 0 ? work.consumer : work.message;
-      claims.push(this.#claims.add(consumer, feed.take(message), false));
+      const taken = feed.take(message);
+      const started = taken.isRun === true ? { startedMs: this.#now(), ...taken } : taken;
+      claims.push(this.#claims.add(consumer, started, false));
       assigned.set(consumer, claims);
       pings.onAssigned(consumer);
       consumer.credit -= 1;

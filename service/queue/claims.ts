@@ -96,12 +96,13 @@ export class Claims {
   }
 
   add(consumer: Consumer, message: FoundMessage, isConfirmed: boolean): Claim {
-    const { key, attempts, leaseMs } = message;
+    const { key, attempts, startedMs, leaseMs } = message;
     const until = this.leaseTime() + consumer.claimMs;
     const { slot } = consumer.queue;
     const claim: Claim = {
       key,
       attempts,
+      startedMs,
       slot,
       consumer,
       until,

@@ -21,6 +21,7 @@ import {
   decodeQueueKey,
   isHeldBack,
   isLastAttempt,
+  isRunMessage,
   leaseOfMessage,
   messagesRange,
   readHold,
@@ -37,7 +38,7 @@ const waitMsMax = 60_000;
 /** Sorts after every key, because key characters are bytes. */
 const afterAll = '\uFFFF';
 
-export type FoundMessage = Delivery & Pick<QueueChange, 'leaseMs' | 'isLast'>;
+export type FoundMessage = Delivery & Pick<QueueChange, 'leaseMs' | 'isLast' | 'isRun'>;
 
 export type QueueFeedDeps = {
   readonly clock: Clock;
@@ -149,13 +150,13 @@ export class QueueFeed {
   }
 
   /** Applies a change. While the queue is drained, a new due message becomes ready without a read. */
-  #applyChange({ key, attempts, leaseMs, isLast }: QueueChange): void {
+  #applyChange({ key, attempts, leaseMs, isLast, isRun }: QueueChange): void {
     this.withhold(key);
     // A claimed message changes when its lease is written.
     if (attempts === undefined || this.#deps.isClaimed(key) || this.#passesOver(key)) return;
     if (key < this.#next) {
       if (leaseMs !== undefined && this.#released.size < readCountMax)
-        this.#released.set(key, { key, attempts, leaseMs, isLast });
+        this.#released.set(key, { key, attempts, leaseMs, isLast, isRun });
       else this.#rewind(key);
       return;
     }
@@ -165,7 +166,7 @@ export class QueueFeed {
     // A delayed message with a smaller key may have become due meanwhile, in which case the queue is reread.
     else if (this.#ready.size < readCountMax && key < this.#firstLater) {
       this.#next = `${key}\0`;
-      this.#ready.set(key, { key, attempts, leaseMs, isLast });
+      this.#ready.set(key, { key, attempts, leaseMs, isLast, isRun });
     } else this.#isDrained = false;
   }
 
@@ -232,6 +233,7 @@ export class QueueFeed {
         attempts,
         leaseMs: leaseOfMessage(record),
         isLast: isLastAttempt(record),
+        isRun: isRunMessage(record),
       });
     }
   }

@@ -217,6 +217,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
   if (result.backupSet) return { kind: 'backupSet' };
   if (result.importRecordSet) return { kind: 'importRecordSet' };
   if (result.scheduleChanged) return { kind: 'scheduleChanged', ...result.scheduleChanged };
+  if (result.runRequested) return { kind: 'runRequested', ...result.runRequested };
   if (result.indexChanged) return { kind: 'indexChanged', ...result.indexChanged };
   if (result.blob) return decodeBlobResult(result.blob);
   if (result.catalog) return decodeCatalogResult(result.catalog);

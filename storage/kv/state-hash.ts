@@ -45,6 +45,7 @@ const resultNumbers = {
   blob: 100,
   backupSet: 120,
   scheduleChanged: 220,
+  runRequested: 221,
   indexChanged: 240,
   keyReused: 200,
   outOfWindow: 201,

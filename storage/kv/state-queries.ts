@@ -22,6 +22,7 @@ import type { QueuedMessage } from './queue/queued-message.ts';
 import { findHold, type Hold } from './queue/hold-record.ts';
 import {
   attemptsOfMessage,
+  isAttemptAt,
   decodeQueuedMessage,
   leaseOfMessage,
   rejectionSize,
@@ -321,9 +322,9 @@ export abstract class StateQueries {
   }
 
   /** Returns true unless the delivery is stale. Blocks for one lookup. */
-  isDeliveryCurrent({ key, attempts }: Delivery): boolean {
-    const record = this.state.find(key);
-    return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;
+  isDeliveryCurrent(delivery: Delivery): boolean {
+    const record = this.state.find(delivery.key);
+    return record !== undefined && !isHeldKey(delivery.key) && isAttemptAt(record, delivery);
   }
 
   /** Returns the message's `leaseOfMessage`, or undefined if the delivery is stale. Blocks for one lookup. */

@@ -13,7 +13,7 @@ test('an embedded database sets, lists and deletes schedules', async () => {
   const { nextTick } = await kv.schedule('leap day', ' 0  9\t29 2 *\n', { to: 1n }, options);
   expect(nextTick.toISOString()).toContain('-02-29T00:00:00');
   expect(await kv.schedules()).toEqual([
-    { name: 'leap day', cron: '0 9 29 2 *', value: { to: 1n }, nextTick, ...options },
+    { name: 'leap day', cron: '0 9 29 2 *', value: { to: 1n }, nextTick, runs: [], ...options },
   ]);
   await expect(kv.schedule('leap day', '0 0 30 2 *', 1)).rejects.toThrow('matches no date');
   await expect(kv.schedule('leap day', { hours: 1 } as never, 1)).rejects.toThrow('hours');
@@ -53,6 +53,43 @@ test('the ticks of a schedule with an ordering key are delivered one at a time',
   ]);
   await kv.schedule('a', '@daily', 1, { topic: 'mail' });
   expect((await kv.schedules())[0]).not.toHaveProperty('orderingKey');
+});
+
+test('a schedule lists its attempts with their times and errors, and the ticks that it skipped', async () => {
+  await using kv = await openKv(':memory:');
+  const options = { skipIfQueued: true, backoffSchedule: [1] };
+  await kv.schedule('a', '@yearly', 1, options);
+  const { tick } = await kv.runSchedule('a');
+  const queue = kv.queue({ leaseMs: 60_000 });
+  const first = await queue.receive();
+  expect(first.tick).toEqual(tick);
+  expect(await kv.runSchedule('a')).toEqual({ ok: false, reason: 'overlap' });
+  await kv.advanceTime(5000);
+  first.reject(new Error('no mail server\nsecond line'));
+  await (await queue.receive()).atomic().set(['sent'], true).commit();
+  // Every start of a program declares the schedule again.
+  await kv.schedule('a', '@yearly', 2, options);
+  const [{ runs }] = await kv.schedules();
+  expect(runs).toMatchObject([
+    { outcome: 'succeeded', attempt: 2, tick, isManual: true, started: expect.any(Date) },
+    { outcome: 'failed', attempt: 1, tick, isRetried: true, error: 'Error: no mail server' },
+  ]);
+  expect(runs[1].durationMs).toBeGreaterThanOrEqual(5000);
+  expect(runs[0].durationMs).toBeLessThan(5000);
+
+  await kv.schedule('a', '@daily', 2, options);
+  await kv.advanceTime(4 * 86_400_000);
+  await queue.purge();
+  expect((await kv.schedules())[0].runs.slice(0, 2)).toMatchObject([
+    { outcome: 'cancelled', isManual: false },
+    { outcome: 'skipped', reason: 'overlap', count: 3 },
+  ]);
+  await kv.unschedule('a');
+  expect(await kv.runSchedule('a')).toEqual({ ok: false, reason: 'notFound' });
+  await kv.schedule('a', '@yearly', 1, { orderingKey: 'run' });
+  expect(await kv.schedules()).toMatchObject([{ runs: [] }]);
+  expect(await kv.runSchedule('a')).toMatchObject({ ok: true, isBehind: false });
+  expect(await kv.runSchedule('a')).toMatchObject({ ok: true, isBehind: true });
 });
 
 test.each([

@@ -407,7 +407,7 @@ export function indexBypasses(tree: Tree): readonly string[] {
     if (kind !== 'relative' || ['test', 'scripts', '.'].includes(folder)) return [];
     const isInside = componentOf(file) === componentOf(target);
     const isPublic =
-      /^client\/(?:web|exports|open-kv)\.ts$|^tools\/transfer\/format\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
+      /^client\/(?:web|exports|open-kv)\.ts$|^tools\/transfer\/format\.ts$|^base\/|^protos\/|^api\/(?:(?:queue-)?limits|message-states|schedule-runs|(?:queue-|index-)?methods|ordering-key|wire\/status)\.|\/index\.ts$/.test(
         target,
       );
     const isOwnIndex = isInside && target === `${componentOf(target)}/index.ts`;

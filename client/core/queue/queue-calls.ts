@@ -3,6 +3,7 @@ import { messageStateOf, type MessageState } from '../../../api/message-states.t
 import { kvMethods } from '../../../api/methods.ts';
 import { queueMethods } from '../../../api/queue-methods.ts';
 import { wireTopicOf } from '../../../api/ordering-key.ts';
+import { decodeRunRequested, type RunRequested } from '../../../api/schedule-runs.ts';
 import { bytesOfHex, hexOf } from '../../../base/byte-arrays.ts';
 import type * as wire from '../../../protos/gen/queue.ts';
 import type { CoreClient } from '../client.ts';
@@ -170,6 +171,10 @@ export class QueueCalls {
   /** Returns false if there is no such schedule. */
   async deleteSchedule(name: string): Promise<boolean> {
     return (await this.#client.call(queueMethods.DeleteSchedule, { name })).existed;
+  }
+
+  async runSchedule(name: string): Promise<RunRequested> {
+    return decodeRunRequested(await this.#client.call(queueMethods.RunSchedule, { name }));
   }
 
   async schedules(request: wire.IListSchedulesRequest = {}): Promise<readonly wire.Schedule[]> {

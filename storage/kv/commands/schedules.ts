@@ -1,12 +1,12 @@
 import { decodeCount, decodeTerm } from '../codec-fields.ts';
 import { topicOf } from '../queue/queue-codec.ts';
 import { releaseQueues } from '../schedule/holds.ts';
-import { deleteSchedule, enqueueTicks, setSchedule } from '../schedule/schedules.ts';
+import { deleteSchedule, enqueueTicks, runSchedule, setSchedule } from '../schedule/schedules.ts';
 import { nothing } from '../touches/touches.ts';
 import type { Definitions } from './definition.ts';
 
 export const scheduleCommands: Definitions<
-  'setSchedule' | 'deleteSchedule' | 'releaseQueues' | 'enqueueTicks'
+  'setSchedule' | 'deleteSchedule' | 'runSchedule' | 'releaseQueues' | 'enqueueTicks'
 > = {
   setSchedule: {
     storesMore: true,
@@ -23,6 +23,14 @@ export const scheduleCommands: Definitions<
     decode: (wire) => ({ kind: 'deleteSchedule', ...wire }),
     touches: () => nothing,
     apply: deleteSchedule,
+  },
+  runSchedule: {
+    storesMore: true,
+    cost: () => ({ writes: 1, checks: 0, bytes: 0 }),
+    encode: (command) => command,
+    decode: (wire) => ({ kind: 'runSchedule', ...wire }),
+    touches: () => nothing,
+    apply: runSchedule,
   },
   releaseQueues: {
     storesMore: false,

@@ -76,6 +76,7 @@ export function clusterVersionOf(command: ClientCommand): number {
     return oldestClusterVersion;
   }
   if (command.kind === 'releaseQueues') return featureVersions.heldCopies;
+  if (command.kind === 'runSchedule') return featureVersions.scheduleRuns;
   return command.kind === 'loadDatabase' ? versionToLoad(command.action) : oldestClusterVersion;
 }
 

@@ -49,6 +49,7 @@ export function ownedPartOf(
     case 'changeDeadLetters':
     case 'setSchedule':
     case 'deleteSchedule':
+    case 'runSchedule':
     case 'releaseQueues':
     case 'setImportRecord':
     case 'createIndex':

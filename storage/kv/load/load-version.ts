@@ -7,8 +7,10 @@ import {
 import type { KeyText } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
 import { isHoldKey } from '../queue/hold-record.ts';
-import { isSummaryKey } from '../queue/queue-keys.ts';
-import { decodeQueueSummary } from '../queue/queue-records.ts';
+import { findTimerTarget, isHeldKey, isMessageKey, isSummaryKey } from '../queue/queue-keys.ts';
+import { decodeDeadLetter, decodeQueueSummary } from '../queue/queue-records.ts';
+import { isRunMessage } from '../queue/queued-message.ts';
+import { isRunsKey } from '../queue/run-record.ts';
 import { kindOf } from '../records/kinds.ts';
 import { decodeChunk } from '../snapshot/snapshot-format.ts';
 
@@ -29,6 +31,13 @@ export function versionOfRecords(
     if (isHoldKey(key)) version = Math.max(version, featureVersions.heldCopies);
     else if (isSummaryKey(key) && decodeQueueSummary(record).account !== undefined)
       version = Math.max(version, featureVersions.sizedDeadLetters);
+    else if (hasRuns(key, record)) version = Math.max(version, featureVersions.scheduleRuns);
   }
   return version;
+}
+
+function hasRuns(key: KeyText, record: RecordText): boolean {
+  if (isMessageKey(key) || isHeldKey(key)) return isRunMessage(record);
+  if (findTimerTarget(key)?.kind !== 'deadLetter') return isRunsKey(key);
+  return decodeDeadLetter(record).message.run !== undefined;
 }

@@ -16,6 +16,7 @@ export type Schedule = Timing & {
 export type ScheduleCommand = { readonly database: DatabaseNumber; readonly origin?: Origin } & (
   | ({ readonly kind: 'setSchedule' } & Schedule)
   | { readonly kind: 'deleteSchedule'; readonly name: string }
+  | { readonly kind: 'runSchedule'; readonly name: string }
 );
 
 /** protos/storage.proto explains the fields. */
@@ -29,8 +30,13 @@ export type EnqueueTicksCommand = Timing & {
   readonly origin?: never;
 };
 
-export type ScheduleResult = {
-  readonly kind: 'scheduleChanged';
-  readonly existed: boolean;
-  readonly fromMs: number;
-};
+export type ScheduleResult =
+  | { readonly kind: 'scheduleChanged'; readonly existed: boolean; readonly fromMs: number }
+  | {
+      readonly kind: 'runRequested';
+      /** Undefined if no message was enqueued. */
+      readonly tickMs: number | undefined;
+      readonly isBehind: boolean;
+      /** A position in `noRunReasons`. */
+      readonly reason: number;
+    };

@@ -5,7 +5,12 @@ import type { Writes } from '../effects.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { isQueuesKey, textOfBytes } from '../model/keyspace.ts';
 import { isHeldKey, isMessageKey } from './queue-keys.ts';
-import { attemptsOfMessage, isLastAttempt, leaseOfMessage } from './queued-message.ts';
+import {
+  attemptsOfMessage,
+  isLastAttempt,
+  isRunMessage,
+  leaseOfMessage,
+} from './queued-message.ts';
 
 export type QueueChange = {
   readonly key: KeyText;
@@ -15,6 +20,8 @@ export type QueueChange = {
   readonly leaseMs?: number | undefined;
   /** See `isLastAttempt`. */
   readonly isLast?: boolean | undefined;
+  /** See `isRunMessage`. */
+  readonly isRun?: boolean | undefined;
 };
 
 /** Called during apply, so it must be fast and must not throw. */
@@ -44,6 +51,7 @@ export class QueueChanges {
           attempts: attemptsOfMessage(record),
           leaseMs: leaseOfMessage(record),
           isLast: isLastAttempt(record),
+          isRun: isRunMessage(record),
         });
     }
     if (changes.length > 0) this.#listener.onChanged(changes);
@@ -62,6 +70,7 @@ const queueKinds: ReadonlySet<Command['kind']> = new Set([
   'changeDeadLetters',
   'clearDatabase',
   'enqueueTicks',
+  'runSchedule',
 ]);
 
 function concernsQueues(command: Command): boolean {

@@ -7,7 +7,7 @@
 import type { Slot, WallMs } from '../../../base/brand.ts';
 import type { PointerDraft } from '../indexes/pointer-draft.ts';
 import type { AtomicCommand } from '../model/command.ts';
-import { formatVersionstamp, type Enqueue } from '../../../api/model/index.ts';
+import { formatVersionstamp, type Enqueue, type ScheduleRun } from '../../../api/model/index.ts';
 import type { KeyText } from '../model/keyspace.ts';
 import { textOfBytes, userDataPrefix } from '../model/keyspace.ts';
 import { hasRoomFor, openAccount, sizeOf, withBytes, withDrop } from './dead-letter-account.ts';
@@ -26,7 +26,7 @@ import {
   reservationKey,
 } from './queue-keys.ts';
 import type { QueuedMessage } from './queued-message.ts';
-import { attemptsOfMessage, decodeQueuedMessage, encodeQueuedMessage } from './queued-message.ts';
+import { decodeQueuedMessage, encodeQueuedMessage, isAttemptAt } from './queued-message.ts';
 import type { QueueSummary } from './queue-records.ts';
 import {
   decodeDeadLetter,
@@ -38,6 +38,8 @@ import {
   encodeReservation,
 } from './queue-records.ts';
 import { decodeTimerKey, timerOf } from './queue-timers.ts';
+import { runsKey, withRun } from './run-record.ts';
+import { scheduleKey } from './schedule-record.ts';
 import type { RecordText } from '../model/record.ts';
 import { encodeRecord } from '../model/record.ts';
 import type { FindRecord } from '../effects.ts';
@@ -118,11 +120,23 @@ export class QueueCommit {
   }
 
   /** Adds the commit's enqueue number `position`. Returns a rejection message on failure. */
-  enqueue(slot: Slot, enqueue: Enqueue, position: number): string | undefined {
+  enqueue(
+    slot: Slot,
+    enqueue: Enqueue & Pick<QueuedMessage, 'run'>,
+    position: number,
+  ): string | undefined {
     const { delayMs, topic = '', deduplication, payload, keysIfUndelivered, backoffMs } = enqueue;
     const { versionstamp, now } = this.#at;
-    const { tickMs, orderingKey } = enqueue;
-    const message = { payload, keysIfUndelivered, backoffMs, attempts: 0, tickMs, orderingKey };
+    const { tickMs, run, orderingKey } = enqueue;
+    const message = {
+      payload,
+      keysIfUndelivered,
+      backoffMs,
+      attempts: 0,
+      tickMs,
+      run,
+      orderingKey,
+    };
     if (delayMs === undefined) {
       // A legacy entry must replay to exactly the writes that it first produced.
       const place = { slot, deadlineMs: enqueue.deadlineMs, versionstamp, position };
@@ -156,14 +170,17 @@ export class QueueCommit {
   }
 
   /** Returns true if the delivery is current: the message exists, is not held, and has the same attempt count. */
-  #isCurrent({ key, attempts }: Delivery): boolean {
-    const record = this.#find(key);
-    return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;
+  #isCurrent(delivery: Delivery): boolean {
+    const record = this.#find(delivery.key);
+    return record !== undefined && !isHeldKey(delivery.key) && isAttemptAt(record, delivery);
   }
 
   /** Deletes the message, even a held one. Returns false, and does nothing, if the delivery is stale. */
   acknowledge(delivery: Delivery, isCancelled = false): boolean {
-    return this.#remove(delivery, isCancelled) !== undefined;
+    const message = this.#remove(delivery, isCancelled);
+    if (message?.run !== undefined)
+      this.#endRun(delivery, message, { outcome: isCancelled ? 'cancelled' : 'succeeded' });
+    return message !== undefined;
   }
 
   /** Schedules a retry, or dead-letters the message if none is left. Returns false if the delivery is stale. */
@@ -175,6 +192,12 @@ export class QueueCommit {
     const waitMs =
       message.backoffMs[message.attempts] ?? (isPostponed ? 0 : space?.postpone(message));
     const attempts = message.attempts + 1;
+    if (message.run !== undefined)
+      this.#endRun(delivery, message, {
+        outcome: 'failed',
+        error,
+        isRetried: waitMs !== undefined,
+      });
     if (waitMs === undefined) {
       this.#remove(delivery);
       if (space?.keeps(message) === false) {
@@ -230,7 +253,7 @@ export class QueueCommit {
       const letterKey = deadLetterKey(queue, number);
       const record = this.#find(letterKey);
       if (record === undefined) continue;
-      const { payload, keysIfUndelivered, backoffMs, tickMs, deduplicationKey, orderingKey } =
+      const { payload, keysIfUndelivered, backoffMs, tickMs, run, deduplicationKey, orderingKey } =
         decodeDeadLetter(record).message;
       const key = keepsTickKeys && tickMs !== undefined ? deduplicationKey : undefined;
       if (key !== undefined && !this.#isFree(queue, key)) continue;
@@ -239,7 +262,7 @@ export class QueueCommit {
       const exclusive = key && { deduplication: { key, windowMs: 0 } };
       this.enqueue(
         queue.slot,
-        { topic: queue.topic, orderingKey, ...message, ...exclusive },
+        { topic: queue.topic, orderingKey, run, ...message, ...exclusive },
         count,
       );
       count += 1;
@@ -270,7 +293,7 @@ export class QueueCommit {
   /** Leaves out the lease, which no retry or dead letter keeps. */
   #findMessage(delivery: Delivery): QueuedMessage | undefined {
     const record = this.#find(delivery.key);
-    if (record === undefined || attemptsOfMessage(record) !== delivery.attempts) return undefined;
+    if (record === undefined || !isAttemptAt(record, delivery)) return undefined;
     const message = decodeQueuedMessage(record);
     return message.leaseMs === undefined ? message : { ...message, leaseMs: undefined };
   }
@@ -289,6 +312,25 @@ export class QueueCommit {
     if (isHeldKey(delivery.key)) this.#removeHeld(queue, list, delivery.key);
     else this.#advance(queue, list);
     return message;
+  }
+
+  #endRun(
+    { key, attempts, startedMs = Infinity }: Delivery,
+    { run, tickMs = 0 }: QueuedMessage,
+    end: Pick<ScheduleRun, 'outcome' | 'error' | 'isRetried'>,
+  ): void {
+    const { slot } = decodeQueueKey(key);
+    // Nothing would delete the runs of a deleted schedule.
+    if (run === undefined || this.#find(scheduleKey(slot, run.schedule)) === undefined) return;
+    const { now } = this.#at;
+    const attempt = end.outcome !== 'cancelled' && {
+      attempt: attempts + 1,
+      // A later start comes from a leader whose clock was ahead, and would give a wrong duration.
+      startedMs: startedMs <= now ? startedMs : undefined,
+    };
+    const ended = { tickMs, isManual: run.isManual, count: 1, endedMs: now, ...end, ...attempt };
+    const at = runsKey(slot, run.schedule);
+    this.#writes.set(at, withRun(at, ended, this.#find));
   }
 
   #listOf(queue: QueueName, orderingKey: string | undefined): OrderedList | undefined {

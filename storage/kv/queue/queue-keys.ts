@@ -10,6 +10,7 @@
  *     6   link of an ordering key's list: topic, 0, length u8, ordering key, and the place unless it is the head's
  *     16  and 17: see schedule-record.ts
  *     18  see hold-record.ts
+ *     19  see run-record.ts
  *
  * A message's key ends with its place: deadline u64, versionstamp (10 bytes) and position u16, all big-endian. Messages
  * therefore sort by due time, then by commit. A held message has the time of its enqueue instead of a deadline.
@@ -60,6 +61,7 @@ const end = '\0';
 
 const placeBytes = 8 + versionstampBytes + 2;
 const attemptsBytes = 4;
+const startBytes = 6;
 
 export { isTopic };
 
@@ -172,15 +174,35 @@ export function idText({ versionstamp, position }: MessageId): string {
 }
 
 /** One delivery of a message (N-4). It is stale once the message is deleted or has a different attempt count. */
-export type Delivery = { readonly key: KeyText; readonly attempts: number };
+export type Delivery = {
+  readonly key: KeyText;
+  readonly attempts: number;
+  /** Only for the run of a schedule: when the leader handed it out. The consumer returns it, and so it reaches the log (N-12). */
+  readonly startedMs?: number | undefined;
+};
 
-/** Encodes a delivery for consumers: the message key without its slot, then `attempts` as u32. */
-export function encodeDelivery({ key, attempts }: Delivery): Uint8Array {
-  return bytesOfText(key.slice(queuesPrefixBytes) + textOfWord(attempts));
+/** Encodes a delivery for consumers: the message key without its slot, `attempts` as u32, and any `startedMs` as u48. */
+export function encodeDelivery({ key, attempts, startedMs }: Delivery): Uint8Array {
+  const text = key.slice(queuesPrefixBytes) + textOfWord(attempts);
+  if (startedMs === undefined) return bytesOfText(text);
+  const high = textOfWord(Math.floor(startedMs / 0x1_0000_0000)).slice(2);
+  return bytesOfText(text + high + textOfWord(startedMs));
 }
 
 /** Returns undefined if `bytes` are malformed. */
 export function decodeDelivery(slot: Slot, bytes: Uint8Array): Delivery | undefined {
+  // A key has a fixed length after its topic, so only one reading is valid.
+  const plain = decodeWithoutStart(slot, bytes);
+  if (plain !== undefined) return plain;
+  const started = decodeWithoutStart(slot, bytes.subarray(0, -startBytes));
+  if (started === undefined) return undefined;
+  return {
+    startedMs: asBuffer(bytes).readUIntBE(bytes.length - startBytes, startBytes),
+    ...started,
+  };
+}
+
+function decodeWithoutStart(slot: Slot, bytes: Uint8Array): Delivery | undefined {
   const text = textOfBytes(bytes);
   const rest = text.slice(0, -attemptsBytes);
   if (text.length < placeBytes + attemptsBytes || parseKeyParts(rest) === undefined)

@@ -8,7 +8,8 @@
  *     keys           comma-separated keysIfUndelivered in base64url; "-" if none
  *     payload        base64url, not padded
  *     deduplication  the deduplication key in base64url; "-" if none
- *     tick           the time of a schedule's tick; "-" if none; needs cluster version 3
+ *     tick           the time of a schedule's tick; "-" if none; needs cluster version 3. From version 7, it is
+ *                    followed by a comma and the schedule's name in base64url, and for a manual run by ",manual"
  *     ordering       the ordering key in base64url; needs cluster version 4
  *     due            the deadline of a held message; "-" if the message is not held
  *     lease          the length in ms of an ordered message's lease; needs cluster version 5
@@ -18,6 +19,10 @@ import { CorruptionError } from '../../errors.ts';
 import type { Enqueue } from '../../../api/model/index.ts';
 import { asBuffer } from '../model/keyspace.ts';
 import type { RecordText } from '../model/record.ts';
+import type { Delivery } from './queue-keys.ts';
+
+/** The schedule whose record of runs gets the attempts of a message (N-12). */
+export type RunOrigin = { readonly schedule: string; readonly isManual: boolean };
 
 export type QueuedMessage = Pick<
   Enqueue,
@@ -26,6 +31,8 @@ export type QueuedMessage = Pick<
   /** The number of failed deliveries. */
   readonly attempts: number;
   readonly deduplicationKey?: Uint8Array;
+  /** Only with `tickMs`. */
+  readonly run?: RunOrigin | undefined;
   /** Only in a held message, whose key has no deadline. */
   readonly dueMs?: number;
   /** Only in an ordered message that a consumer may have (A-17). */
@@ -33,6 +40,8 @@ export type QueuedMessage = Pick<
 };
 
 const none = '-';
+const manual = 'manual';
+const tickField = 5;
 const orderingField = 6;
 const leaseField = 8;
 
@@ -42,15 +51,40 @@ export function encodeQueuedMessage(message: QueuedMessage): RecordText {
   const keys =
     keysIfUndelivered.length === 0 ? none : keysIfUndelivered.map((key) => base64(key)).join(',');
   const text = `${message.attempts} ${backoff} ${keys} ${base64(message.payload)}`;
-  const { deduplicationKey, tickMs, orderingKey, dueMs, leaseMs } = message;
+  const { deduplicationKey, tickMs, run, orderingKey, dueMs, leaseMs } = message;
+  const tick = run === undefined ? tickMs : `${tickMs},${encodeRunOrigin(run)}`;
   const deduplication = deduplicationKey === undefined ? none : base64(deduplicationKey);
   if (orderingKey !== undefined) {
-    const ordered = `${text} ${deduplication} ${tickMs ?? none} ${base64(Buffer.from(orderingKey))}`;
+    const ordered = `${text} ${deduplication} ${tick ?? none} ${base64(Buffer.from(orderingKey))}`;
     if (leaseMs !== undefined) return `${ordered} ${none} ${leaseMs}`;
     return dueMs === undefined ? ordered : `${ordered} ${dueMs}`;
   }
-  if (tickMs !== undefined) return `${text} ${deduplication} ${tickMs}`;
+  if (tick !== undefined) return `${text} ${deduplication} ${tick}`;
   return deduplicationKey === undefined ? text : `${text} ${deduplication}`;
+}
+
+function encodeRunOrigin({ schedule, isManual }: RunOrigin): string {
+  return base64(Buffer.from(schedule)) + (isManual ? `,${manual}` : '');
+}
+
+/** True if the message has a `run`. Every message passes here, so this allocates nothing. */
+export function isRunMessage(record: RecordText): boolean {
+  let start = 0;
+  for (let field = 1; field <= tickField; field += 1) {
+    start = record.indexOf(' ', start) + 1;
+    if (start === 0) return false;
+  }
+  return record.includes(',', start);
+}
+
+/**
+ * True if the delivery is of this attempt at the message. Only a run may have a start: release 0.6.0 takes such a delivery
+ * for stale, so every node must do that below cluster version 7.
+ */
+export function isAttemptAt(record: RecordText, { attempts, startedMs }: Delivery): boolean {
+  return (
+    attemptsOfMessage(record) === attempts && (startedMs === undefined || isRunMessage(record))
+  );
 }
 
 export function attemptsOfMessage(record: RecordText): number {
@@ -112,11 +146,19 @@ export function decodeQueuedMessage(record: RecordText): QueuedMessage {
     keysIfUndelivered: keys === none ? [] : keys.split(',').map(decodeBytes),
     payload: decodeBytes(payload),
     ...(deduplicationKey !== none && { deduplicationKey: decodeBytes(deduplicationKey) }),
-    ...(tick !== undefined && tick !== none && { tickMs: decodeNumber(tick) }),
+    ...(tick !== undefined && tick !== none && decodeTick(tick)),
     ...(ordering !== undefined && { orderingKey: decodeText(ordering) }),
     ...(due !== undefined && due !== none && { dueMs: decodeNumber(due) }),
     ...(lease !== undefined && { leaseMs: decodeNumber(lease) }),
   };
+}
+
+function decodeTick(field: string): Pick<QueuedMessage, 'tickMs' | 'run'> {
+  const [time = '', name, ...flags] = field.split(',');
+  const tickMs = decodeNumber(time);
+  if (name === undefined) return { tickMs };
+  if (flags.length > 0 && flags.join(',') !== manual) throw malformed();
+  return { tickMs, run: { schedule: decodeText(name), isManual: flags.length > 0 } };
 }
 
 function base64(bytes: Uint8Array): string {

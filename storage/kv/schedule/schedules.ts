@@ -1,5 +1,7 @@
 /** Applies the commands of schedules (N-8). It evaluates no expression: nodes may differ in their time zone data. */
-import { versionstampAt } from '../../../api/model/index.ts';
+import { featureVersions, noRunReasons, versionstampAt } from '../../../api/model/index.ts';
+import type { NoRunReason } from '../../../api/model/index.ts';
+import type { Slot } from '../../../base/brand.ts';
 import { databaseNotFound, refused, rejected } from '../atomic.ts';
 import type { Effects, FindRecord, Writes } from '../effects.ts';
 import { noWrites } from '../effects.ts';
@@ -10,6 +12,8 @@ import type { EnqueueTicksCommand, ScheduleCommand, Timing } from '../model/sche
 import { encodeHold, findHold, holdKey } from '../queue/hold-record.ts';
 import { countEnqueued } from '../queue/queue-changes.ts';
 import { QueueCommit } from '../queue/queue-commit.ts';
+import { headPlace, linkKey } from '../queue/queue-keys.ts';
+import { runsKey, withRun } from '../queue/run-record.ts';
 import { decodeTimerKey, timerKey, timerKeyOfWire } from '../queue/queue-timers.ts';
 import type { ApplyPosition } from '../session/sessions.ts';
 import type { StoredSchedule } from '../queue/schedule-record.ts';
@@ -66,6 +70,7 @@ export function deleteSchedule(
   const { count, isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
   const left = count > 1 ? encodeScheduleCount(count - 1, isPaused) : undefined;
   const writes = replace(key, old, undefined).set(scheduleCountKey(slot), left);
+  if (find(runsKey(slot, name)) !== undefined) writes.set(runsKey(slot, name), undefined);
   // A later schedule of this name is the copy's own.
   const hold = findHold(slot, find);
   if (hold?.schedules.includes(name) === true) {
@@ -97,7 +102,7 @@ export function enqueueTicks(
   state: Executor,
 ): Effects {
   const { term, now } = at;
-  const { catalog, find, usage } = state;
+  const { catalog, find, version } = state;
   const { time, key } = decodeTimerKey(timerKeyOfWire(command.timer));
   const slot = slotOfSchedule(key);
   const old = findSchedule(key, find);
@@ -106,31 +111,107 @@ export function enqueueTicks(
   if (!isCurrent || !isDue || command.term !== term || !catalog.isLive(catalog.slots.ownerOf(slot)))
     return { result: { kind: 'queueTimersEnded', count: 0 }, writes: noWrites };
   const writes = replace(key, old, { ...old, fromMs: command.nextMs });
+  const { ticksMs } = command;
+  const reasons = enqueueRuns({ slot, schedule: old, ticksMs, isManual: false, writes }, at, state);
+  const runs = runsKey(slot, old.name);
+  for (const [position, tickMs] of ticksMs.entries()) {
+    const reason = reasons[position];
+    if (reason === undefined || version.current < featureVersions.scheduleRuns) continue;
+    const run = {
+      outcome: 'skipped',
+      reason,
+      tickMs,
+      isManual: false,
+      count: 1,
+      endedMs: now,
+    } as const;
+    writes.set(
+      runs,
+      withRun(runs, run, (each) => writes.get(each) ?? find(each)),
+    );
+  }
+  return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
+}
+
+export function runSchedule(
+  { database, name }: ScheduleCommand,
+  at: ApplyPosition,
+  state: Executor,
+): Effects {
+  const { catalog, find } = state;
+  if (!catalog.isLive(database)) return databaseNotFound;
+  const slot = catalog.slots.of(database);
+  const schedule = findSchedule(scheduleKey(slot, name), find);
+  if (schedule === undefined) return notRun('notFound');
+  const writes = new Map<KeyText, RecordText | undefined>();
+  const [reason] = enqueueRuns(
+    { slot, schedule, ticksMs: [at.now], isManual: true, writes },
+    at,
+    state,
+  );
+  if (reason !== undefined) return notRun(reason);
+  const { topic, orderingKey } = schedule;
+  const isBehind =
+    orderingKey !== undefined &&
+    find(linkKey({ slot, topic }, orderingKey, headPlace)) !== undefined;
+  return { result: { kind: 'runRequested', tickMs: at.now, isBehind, reason: 0 }, writes };
+}
+
+function notRun(why: NoRunReason): Effects {
+  const reason = noRunReasons.indexOf(why);
+  return {
+    result: { kind: 'runRequested', tickMs: undefined, isBehind: false, reason },
+    writes: noWrites,
+  };
+}
+
+type Ticks = {
+  readonly slot: Slot;
+  readonly schedule: StoredSchedule;
+  readonly ticksMs: readonly number[];
+  readonly isManual: boolean;
+  readonly writes: Map<KeyText, RecordText | undefined>;
+};
+
+/** Adds a message for each tick to `writes`. Returns why each tick got none, by position. */
+function enqueueRuns(
+  { slot, schedule, ticksMs, isManual, writes }: Ticks,
+  at: ApplyPosition,
+  state: Executor,
+): readonly (NoRunReason | undefined)[] {
+  const { catalog, find, usage, version } = state;
+  const obstacle = findObstacle(slot, schedule, state);
+  if (obstacle !== undefined) return ticksMs.map(() => obstacle);
   const database = catalog.slots.ownerOf(slot);
-  // A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped.
-  const { isPaused } = decodeScheduleCount(find(scheduleCountKey(slot)));
-  const isHeldBack = findHold(slot, find)?.schedules.includes(old.name) === true;
-  if (
-    isPaused ||
-    isHeldBack ||
-    (!old.skipIfQueued && state.findSizeRefusal(database)?.code === 'QUOTA_EXCEEDED')
-  )
-    return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
-  const { index } = state.stamped(at, database);
-  const versionstamp = versionstampAt(index);
-  const commit = new QueueCommit({ versionstamp, now }, find, writes);
-  const { name, payload, topic, backoffMs, skipIfQueued, orderingKey } = old;
+  const versionstamp = versionstampAt(state.stamped(at, database).index);
+  const commit = new QueueCommit({ versionstamp, now: at.now }, find, writes);
+  const { name, payload, topic, backoffMs, skipIfQueued, orderingKey } = schedule;
   // No text starts with this byte, so the key is not one of the client's.
   const deduplication = { key: Uint8Array.of(0xff, ...Buffer.from(name)), windowMs: 0 };
   const message = { payload, topic, backoffMs, keysIfUndelivered: [], deadlineMs: 0, delayMs: 0 };
-  for (const [position, tickMs] of command.ticksMs.entries())
-    commit.enqueue(
-      slot,
-      { tickMs, orderingKey, ...message, ...(skipIfQueued && { deduplication }) },
-      position,
-    );
+  const keepsRuns = version.current >= featureVersions.scheduleRuns;
+  const run = keepsRuns ? { schedule: name, isManual } : undefined;
+  const reasons = ticksMs.map((tickMs, position) => {
+    const tick = { tickMs, run, orderingKey, ...message, ...(skipIfQueued && { deduplication }) };
+    if (commit.enqueue(slot, tick, position) !== undefined) return 'full';
+    return commit.duplicates.includes(position) ? 'overlap' : undefined;
+  });
   usage.countWrites(database, 0, countEnqueued(writes, versionstamp));
-  return { result: { kind: 'queueTimersEnded', count: 1 }, writes };
+  return reasons;
+}
+
+/** A timer that stayed due would hold up those of other databases, so ticks that could pile up are skipped. */
+function findObstacle(
+  slot: Slot,
+  schedule: StoredSchedule,
+  state: Executor,
+): NoRunReason | undefined {
+  const { catalog, find } = state;
+  if (decodeScheduleCount(find(scheduleCountKey(slot))).isPaused) return 'paused';
+  if (findHold(slot, find)?.schedules.includes(schedule.name) === true) return 'heldBack';
+  if (schedule.skipIfQueued) return undefined;
+  const refusal = state.findSizeRefusal(catalog.slots.ownerOf(slot));
+  return refusal?.code === 'QUOTA_EXCEEDED' ? 'full' : undefined;
 }
 
 /** With another topic, a schedule with `skipIfQueued` could queue one more tick. */

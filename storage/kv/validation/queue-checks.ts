@@ -24,6 +24,7 @@ import {
 } from '../queue/queue-records.ts';
 import type { QueuedMessage } from '../queue/queued-message.ts';
 import { decodeQueuedMessage } from '../queue/queued-message.ts';
+import { decodeRuns, isRunsKey, runErrorBytesMax, runRowsMax } from '../queue/run-record.ts';
 import { findScheduleProblem } from '../schedule/cron.ts';
 import {
   decodeSchedule,
@@ -56,6 +57,7 @@ export function isQueueRecord(key: KeyText, record: RecordText): boolean {
     return Math.max(schedules.length, origin?.schedules.length ?? 0) <= schedulesMax;
   }
   if (isScheduleKey(key)) return isSchedule(key, record);
+  if (isRunsKey(key)) return areRuns(record);
   const target = findTimerTarget(key);
   const queue = target?.queue ?? { slot, topic: key.slice(queuesPrefixBytes + 1) };
   if (!isTopic(queue.topic)) return false;
@@ -88,6 +90,17 @@ function isSchedule(key: KeyText, record: RecordText): boolean {
     isTopic(schedule.topic) &&
     isMessage({ attempts: 0, keysIfUndelivered: [], ...schedule }) &&
     findScheduleProblem(schedule, schedule.fromMs) === undefined
+  );
+}
+
+function areRuns(record: RecordText): boolean {
+  const runs = decodeRuns(record);
+  return (
+    runs.length <= runRowsMax &&
+    runs.every(
+      ({ count, attempt = 0, error = '' }) =>
+        count < numberMax && attempt <= wordMax && Buffer.byteLength(error) <= runErrorBytesMax,
+    )
   );
 }
 

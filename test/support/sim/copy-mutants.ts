@@ -16,7 +16,7 @@ export const copyMutants: readonly SimMutant[] = [
     ...copying,
     rule: 'N-11: the restored schedules of a copy tick',
     file: 'storage/kv/schedule/schedules',
-    find: `?.schedules.includes(old.name)`,
+    find: `?.schedules.includes(schedule.name)`,
     replace: `?.schedules.includes('')`,
   },
   {

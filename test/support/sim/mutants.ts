@@ -507,8 +507,8 @@ export const simMutants: readonly SimMutant[] = [
   {
     rule: 'N-4: a commit that acknowledges an ended delivery succeeds',
     file: 'storage/kv/queue/queue-commit',
-    find: `return record !== undefined && !isHeldKey(key) && attemptsOfMessage(record) === attempts;`,
-    replace: `return record !== undefined || attempts >= 0;`,
+    find: `return record !== undefined && !isHeldKey(delivery.key) && isAttemptAt(record, delivery);`,
+    replace: `return record !== undefined || delivery.attempts >= 0;`,
     seedsMax: 100,
     workloads: ['queue users'],
   },

@@ -3,8 +3,9 @@ import { rmSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { openKv } from '../../../client/index.ts';
+import { cronWith } from '../../../client/deno-kv/cron.ts';
 import { program, TestCluster, waitFor } from '../../support/cluster/cluster-process.ts';
-import { runKvorum } from '../../support/cluster/command.ts';
+import { runKvorum, tryKvorum } from '../../support/cluster/command.ts';
 
 test('a schedule that every instance declares has one message for each tick, although the leader is killed', async () => {
   await using cluster = await TestCluster.start();
@@ -42,6 +43,51 @@ test('a schedule that every instance declares has one message for each tick, alt
   const all = [...ticks.values()].toSorted((a, b) => a - b);
   expect(all).toEqual(all.map((_, at) => first + 1000 * at));
 });
+
+test('a cron job is run by its name, never twice at once, and its run outlasts the leader', async () => {
+  await using cluster = await TestCluster.start();
+  const endpoints = cluster.nodes.map(({ endpoint }) => endpoint);
+  const schedule = (...args: string[]) =>
+    tryKvorum(['queue', 'schedule', ...args, '--endpoint', endpoints.join()]);
+  const runs = async () =>
+    JSON.parse((await schedule('runs', 'Clean up', '--output', 'json')).stdout);
+  const stop = new AbortController();
+  const [started, failure] = [Promise.withResolvers<number>(), Promise.withResolvers<void>()];
+  const cron = cronWith({ open: () => openKv({ endpoints }), env: () => undefined });
+  const job = cron('Clean up', '0 0 29 2 *', { signal: stop.signal }, () => {
+    started.resolve(Date.now());
+    return failure.promise;
+  });
+  try {
+    await waitFor(
+      'the first run',
+      async () => (await schedule('run', 'Clean up')).code === 0 || undefined,
+      60_000,
+    );
+    const startedMs = await started.promise;
+    await (await cluster.waitForLeader()).kill();
+    await cluster.waitForLeader();
+    expect(await schedule('run', 'Clean up')).toMatchObject({
+      code: 4,
+      stderr: expect.stringContaining('not started: an earlier run is waiting or running'),
+    });
+    const failedMs = Date.now();
+    failure.reject(new Error('no \u001B[31mspace\nleft'));
+    const run = await waitFor('the end of the run', async () => (await runs())[0], 60_000);
+    expect(run).toMatchObject({ outcome: 'failed', isManual: true, attempt: 1 });
+    expect(run.startedMs).toBeLessThanOrEqual(startedMs);
+    expect(run.endedMs).toBeGreaterThanOrEqual(failedMs);
+    expect((await schedule('runs', 'Clean up')).stdout).toMatch(
+      / s +failed \(manual\) +"Error: no \\u001b\[31mspace"\n/,
+    );
+    expect((await schedule('list')).stdout).toMatch(/cron\/Clean-up.* failed /);
+    expect(await schedule('run', 'Clean')).toMatchObject({ code: 3 });
+  } finally {
+    failure.resolve();
+    stop.abort();
+    await job;
+  }
+}, 180_000);
 
 test('a restore brings back schedules, message ids, errors and idempotency keys', async () => {
   const token = 'a-token-for-tests';

@@ -404,6 +404,25 @@ test('messages are counted, cancelled, purged and scheduled', async () => {
   expect(await bodyOf('DELETE schedules?name=each+second')).toEqual({ existed: true });
 });
 
+test('a schedule is run now, and lists the run', async () => {
+  await call('PUT schedules/rare', {
+    cron: '@yearly',
+    topic: 'rare',
+    value: 1,
+    skipIfQueued: true,
+  });
+  const { tickMs } = await bodyOf('POST run-schedule/rare');
+  expect(await bodyOf('POST run-schedule/rare')).toEqual({ ok: false, reason: 'overlap' });
+  const { messages } = await bodyOf('POST receive/rare?waitMs=20000');
+  await call('POST settle', { acknowledge: [messages[0].delivery] });
+  const { schedules } = await bodyOf('GET schedules');
+  const times = { tickMs, startedMs: expect.any(Number), endedMs: expect.any(Number) };
+  expect(schedules.find(({ name }) => name === 'rare').runs).toEqual([
+    { outcome: 'succeeded', isManual: true, count: 1, attempt: 1, ...times },
+  ]);
+  await call('DELETE schedules/rare');
+});
+
 test('a watch follows its key, and never resumes with an older state', async () => {
   await using watch = await listen(`watch/w?access_token=${clusterToken}`, {});
   expect(await watch.next()).toMatchObject({ data: { entries: [{ versionstamp: null }] } });

@@ -9,6 +9,7 @@ const dead = (topic: string, agoMs = 0) => ({
   deadLetters: 1,
   lastDeadLetterMs: nowMs - agoMs,
 });
+const skipped = (reason) => ({ outcome: 'skipped', reason });
 const nothing = { findings: [], unexamined: [] };
 
 test('dead letters are a warning for a day, or until they are gone', () => {
@@ -20,10 +21,22 @@ test('dead letters are a warning for a day, or until they are gone', () => {
 
 test("a cron job's warning follows its last run, and not its dead letters", () => {
   const job = { name: 'cron/a', topic: 'cron/a' };
-  expect(check([dead('cron/a', 9 * dayMs)], [{ ...job, failedRunMs: 1 }]).findings).toMatchObject([
-    { code: 'CRON_JOB_FAILED', severity: 'warning' },
+  const [failed, succeeded] = [{ outcome: 'failed' }, { outcome: 'succeeded' }];
+  const retried = { outcome: 'failed', isRetried: true };
+  const codesOf = (runs, more = {}, queues = [dead('cron/a')]) =>
+    check(queues, [{ ...job, runs, ...more }]).findings.map(({ code }) => code);
+  expect(check([dead('cron/a', 9 * dayMs)], [{ ...job, runs: [failed] }]).findings).toMatchObject([
+    { code: 'CRON_JOB_FAILED', command: 'kvorum queue schedule runs cron/a --db shop' },
   ]);
-  expect(check([dead('cron/a')], [{ ...job, failedRunMs: 0 }])).toEqual(nothing);
+  expect(codesOf([{ outcome: 'cancelled' }, skipped('overlap'), retried, failed])).toEqual([
+    'CRON_JOB_FAILED',
+  ]);
+  expect(codesOf([retried, succeeded, failed])).toEqual([]);
+  expect(codesOf([failed], {}, [{ topic: 'cron/a', deadLetters: 0 }])).toEqual([]);
+  expect(codesOf([failed], { isHeldBack: true })).toEqual([]);
+  expect(codesOf([skipped('paused'), failed])).toEqual([]);
+  // The run failed before the cluster kept runs.
+  for (const runs of [undefined, []]) expect(codesOf(runs)).toEqual(['NEW_DEAD_LETTERS']);
 });
 
 test('what an older node omits, and what exceeds the limit, is named', () => {

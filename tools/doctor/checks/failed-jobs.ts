@@ -2,6 +2,8 @@
  * Finds the cron jobs whose last run has failed, and the queues with new dead letters. A finding goes to a webhook, so it
  * quotes nothing of a message or its error.
  */
+import type { ScheduleRun } from '../../../api/model/index.ts';
+import { shellWord } from '../../../base/format.ts';
 import type { Diagnosis, Finding } from '../finding.ts';
 import { describeQueue, listCommandOf } from './dead-letters.ts';
 
@@ -15,7 +17,8 @@ type Jobs = {
   readonly schedules: readonly {
     readonly name: string;
     readonly topic: string;
-    readonly failedRunMs?: number | undefined;
+    readonly isHeldBack?: boolean | undefined;
+    readonly runs?: readonly ScheduleRun[] | undefined;
   }[];
   readonly queues: readonly {
     readonly topic: string;
@@ -24,8 +27,23 @@ type Jobs = {
   }[];
 };
 
+/** True for the attempt that decided a tick. */
+function isFinal({ outcome, isRetried }: ScheduleRun): boolean {
+  return outcome === 'succeeded' || (outcome === 'failed' && isRetried !== true);
+}
+
+/** A copy has the runs of its original, and no run of its own could end the warning. */
+function hasFailed({ isHeldBack, runs = [] }: Jobs['schedules'][number]): boolean {
+  const isCopy = isHeldBack === true || runs[0]?.reason === 'paused';
+  return !isCopy && runs.find(isFinal)?.outcome === 'failed';
+}
+
 export function checkFailedJobs({ database, schedules, queues }: Jobs, nowMs: number): Diagnosis {
-  const cronJobs = schedules.filter(({ failedRunMs }) => failedRunMs !== undefined);
+  // Other messages may share the queue of any other schedule. Without a recorded run, only the dead letters tell.
+  const cronJobs = schedules.filter(
+    ({ name, topic, runs }) =>
+      name.startsWith('cron/') && topic === name && runs?.some(isFinal) === true,
+  );
   // A run that succeeds ends the warning of a cron job, although its dead letters stay.
   const withLetters = queues.filter(
     ({ topic, deadLetters = 0 }) => deadLetters > 0 && !cronJobs.some((job) => job.topic === topic),
@@ -36,13 +54,17 @@ export function checkFailedJobs({ database, schedules, queues }: Jobs, nowMs: nu
   const isOlder = withLetters.some(({ lastDeadLetterMs }) => lastDeadLetterMs === undefined);
   const common = { severity: 'warning', nodes: [], runbook: 'a-job-has-failed' } as const;
   const ofJobs = cronJobs
-    .filter(({ failedRunMs }) => failedRunMs !== 0)
-    .map(({ name, topic }): Finding => ({
+    .filter(hasFailed)
+    // Purging is how an operator dismisses the failure of a rare job.
+    .filter((job) =>
+      queues.some(({ topic, deadLetters = 0 }) => topic === job.topic && deadLetters > 0),
+    )
+    .map(({ name }): Finding => ({
       ...common,
       code: 'CRON_JOB_FAILED',
       problem: `the last run of the cron job ${JSON.stringify(name)} of the database ${database} has failed`,
       remedy: 'This warning ends when a run succeeds. To read the error:',
-      command: listCommandOf(database, topic),
+      command: `kvorum queue schedule runs ${shellWord(name)} --db ${database}`,
     }));
   const ofQueues = recent.slice(0, queueFindingsMax).map(({ topic }): Finding => ({
     ...common,

@@ -40,6 +40,8 @@ export function formatResult({ result }: Applied): string {
       return `index ${result.existed ? 'found' : 'not found'}`;
     case 'scheduleChanged':
       return `schedule ${result.existed ? 'found' : 'not found'}, from ${result.fromMs}`;
+    case 'runRequested':
+      return `run at ${result.tickMs}, behind: ${result.isBehind}, reason: ${result.reason}`;
     case 'blob':
       return `blob ${result.outcome} ${result.blob}`;
     case 'catalog':

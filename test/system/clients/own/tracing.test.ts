@@ -109,6 +109,7 @@ test('each request has exactly one span', async () => {
     enqueue: () => kv.enqueue('secret', { topic: 'idle' }),
     schedule: () => kv.schedule('yearly', '0 0 1 1 *', 'secret'),
     schedules: () => kv.schedules(),
+    runSchedule: () => kv.runSchedule('none'),
     unschedule: () => kv.unschedule('yearly'),
     createIndex: () => kv.createIndex('all', { on: range.prefix, fields: ['.'] }),
     indexes: () => kv.indexes(),

@@ -118,6 +118,7 @@ test('each rare call works as the first of its page', async () => {
       1,
     ],
     [`return (await kv.schedules())[0].value`, [1]],
+    [`return (await kv.runSchedule('none')).reason`, 'notFound'],
     [`return await kv.unschedule('yearly')`, true],
     [`${queue} return await queue.length()`, 1],
     [

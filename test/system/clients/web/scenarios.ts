@@ -152,6 +152,7 @@ const scenarios: Record<string, Scenario> = {
     yield (await kv.schedules()).filter(({ name }) => name === topic);
     yield failureOf(kv.schedule(topic, 'often', 1));
     yield kv.unschedule(topic);
+    yield kv.runSchedule(topic);
   },
 };
 

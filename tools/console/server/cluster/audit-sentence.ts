@@ -63,6 +63,7 @@ const phrases: Readonly<Record<string, string>> = {
     'cancel cancelled the message[ $id][ of the topic $topic][ in the database $database]',
   'queue.purge': 'purge purged the messages[ of the topic $topic][ in the database $database]',
   'queue.release': 'release released the restored jobs[ in the database $database]',
+  'schedule.run': 'request requested a run of the schedule[ $name][ in the database $database]',
   'deadLetters.retry':
     'retry retried[ $count of] the dead letters[ of the topic $topic][ in the database $database]',
   'deadLetters.purge':

@@ -83,6 +83,7 @@ export class SessionModel {
       case 'removeBlobs':
       case 'setSchedule':
       case 'deleteSchedule':
+      case 'runSchedule':
       case 'releaseQueues':
       case 'setImportRecord':
       case 'enqueueTicks':
