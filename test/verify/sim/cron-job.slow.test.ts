@@ -3,10 +3,21 @@ import { QueueCommit } from '../../../storage/kv/queue/queue-commit.ts';
 import { noChoice } from '../../../verify/sim/options.ts';
 import { QueueChecker } from '../../../verify/sim/oracle/queue-checker.ts';
 import { simulate } from '../../../verify/sim/run.ts';
+import { ScheduleChecker } from '../../../verify/sim/schedules/schedule-checker.ts';
 
 const seeds = 8;
+const slowly = { timeout: 30_000 * seeds };
 
 const run = (seed) => simulate({ seed, seconds: 20, faults: noChoice, cronJob: true });
+
+/** Not every seed has a job that fails, or that forbids overlaps. */
+async function findFirst() {
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const { finding } = await run(seed);
+    if (finding !== undefined) return JSON.stringify(finding);
+  }
+  return 'nothing';
+}
 
 function spyOn(object, method) {
   const spy = vi.spyOn(object, method);
@@ -14,8 +25,9 @@ function spyOn(object, method) {
   return spy;
 }
 
-test('no tick of a job has two consumers under faults', { timeout: 30_000 * seeds }, async () => {
+test('no tick of a job has two consumers under faults', slowly, async () => {
   const deliveries = spyOn(QueueChecker.prototype, 'onDelivered');
+  const listings = spyOn(ScheduleChecker.prototype, 'checkRuns');
   let tickCount = 0;
   for (let seed = 1; seed <= seeds; seed += 1) {
     const { finding } = await run(seed);
@@ -24,6 +36,28 @@ test('no tick of a job has two consumers under faults', { timeout: 30_000 * seed
     deliveries.mockClear();
   }
   expect(tickCount).toBeGreaterThan(2 * seeds);
+  const runs = listings.mock.calls.flatMap(([listed]) => listed);
+  expect(new Set(runs.map(({ outcome }) => outcome))).toEqual(
+    new Set(['succeeded', 'failed', 'cancelled', 'skipped']),
+  );
+  expect(runs.some(({ isManual }) => isManual)).toBe(true);
+});
+
+test('a failed run that is recorded without its error is caught', slowly, async () => {
+  const reject = Reflect.get(QueueCommit.prototype, 'reject');
+  spyOn(QueueCommit.prototype, 'reject').mockImplementation(function (delivery, error, space) {
+    return reject.call(this, delivery, delivery.key.includes('job') ? '' : error, space);
+  });
+  expect(await findFirst()).toContain('a schedule lists the runs');
+});
+
+test('a manual run that overlaps another is caught', slowly, async () => {
+  const enqueue = Reflect.get(QueueCommit.prototype, 'enqueue');
+  spyOn(QueueCommit.prototype, 'enqueue').mockImplementation(function (slot, message, position) {
+    const changed = message.run?.isManual ? { ...message, deduplication: undefined } : message;
+    return enqueue.call(this, slot, changed, position);
+  });
+  expect(await findFirst()).toMatch(/N-12.*overlap/);
 });
 
 test('a tick without its ordering key is caught', async () => {

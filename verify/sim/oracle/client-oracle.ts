@@ -108,7 +108,7 @@ export class ClientOracle {
     this.#findings = findings;
     this.queues = new QueueChecker(findings, () => this.#gate.version);
     this.holds = new HoldModel(this.catalog, findings);
-    this.schedules = new ScheduleChecker(findings);
+    this.schedules = new ScheduleChecker(findings, this.queues.model, () => this.#gate.version);
     this.indexes = new IndexHistory(this.model, findings);
     this.bookings = new BookingModel(findings);
     this.saves = new SaveModel(findings);
@@ -201,9 +201,7 @@ export class ClientOracle {
     }
     const stamp = this.model.stamps.stampAt(entry.index);
     const at = { index: entry.index, term: entry.term, now: this.model.now, stamp };
-    this.schedules.onApplied(command, at);
-    const ticks = this.schedules.orderedTicksOf(command, applied.result);
-    if (ticks !== undefined) this.queues.model.commit(ticks, at);
+    this.schedules.onApplied(command, applied.result, at);
     this.usage.onApplied(logged, at);
     if (command?.kind === 'expireEntries') this.#checkExpired(where, entry, { command, result });
     // Before the session's turn, because a request may acknowledge the result of its own predecessor.

@@ -22,6 +22,8 @@ export class VersionGate {
         'N-6',
         `entry ${index} has the hold of a copy before cluster version 7`,
       );
+    if (this.version < 7 && command.kind === 'runSchedule')
+      this.#findings.report('N-6', `entry ${index} runs a schedule before cluster version 7`);
   }
 }
 

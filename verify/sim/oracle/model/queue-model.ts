@@ -40,6 +40,14 @@ export type Settled = {
   readonly writes: AtomicCommand | undefined;
 };
 
+/** A consumer, the leader or a cancel has ended a delivery. */
+export type Ended = {
+  readonly enqueue: Enqueue;
+  readonly delivery: Delivery;
+  readonly how: 'acknowledged' | 'rejected' | 'cancelled';
+  readonly error?: string | undefined;
+};
+
 /** An index after every entry. */
 const latest = Number.MAX_SAFE_INTEGER;
 
@@ -64,6 +72,7 @@ export class QueueModel {
   acknowledgedCount = 0;
   undeliveredCount = 0;
   releasedCount = 0;
+  onEnded: ((ended: Ended, at: At) => void) | undefined;
   /** The cluster version after the last entry. */
   readonly #version: () => number;
 
@@ -150,6 +159,7 @@ export class QueueModel {
       if (message === undefined) continue;
       if (mutations.length > 0) this.processed.add(textOf(message.enqueue.payload));
       this.#acknowledge(message, at);
+      this.#report(bytes, { enqueue: message.enqueue, how: 'acknowledged' }, at);
     }
     return enqueues.flatMap((enqueue, position) =>
       this.#enqueue(enqueue, position, at) ? [] : [position],
@@ -180,14 +190,19 @@ export class QueueModel {
     const mutations: Mutation[] = [];
     const failedAcknowledge = failures(
       acknowledged,
-      (message) => {
+      (message, position) => {
         this.#acknowledge(message, at);
-        if (command.kind === 'settleMessages' && command.cancels === true) this.#freeKeyOf(message);
+        const cancels = command.kind === 'settleMessages' && command.cancels === true;
+        if (cancels) this.#freeKeyOf(message);
+        const how = cancels ? 'cancelled' : 'acknowledged';
+        this.#report(acknowledged[position], { enqueue: message.enqueue, how }, at);
       },
       true,
     );
     const failedReject = failures(rejected, (message, position) => {
-      this.errors.set(textOf(message.enqueue.payload), command.errors?.[position] ?? '');
+      const error = command.errors?.[position] ?? '';
+      this.errors.set(textOf(message.enqueue.payload), error);
+      this.#report(rejected[position], { enqueue: message.enqueue, how: 'rejected', error }, at);
       mutations.push(...this.#reject(message, at));
     });
     // A key that an index refuses is left out.
@@ -234,6 +249,11 @@ export class QueueModel {
       return [];
     });
     return { failedAcknowledge: [], failedReject, writes: undefined };
+  }
+
+  #report(bytes: Uint8Array | undefined, ended: Omit<Ended, 'delivery'>, at: At): void {
+    const delivery = bytes && decodeDelivery(asSlot(0), bytes);
+    if (delivery !== undefined) this.onEnded?.({ delivery, ...ended }, at);
   }
 
   #find(slot: number, bytes: Uint8Array, includesHeld = false): Message | undefined {
