@@ -29,3 +29,44 @@ test('a schedule is corrected, created and deleted on the Queues page', async ()
   await click('Delete schedule');
   await page.getByText('Nothing is scheduled').waitFor();
 });
+
+test('a schedule is run now, refuses an overlap, and shows its runs', async () => {
+  const backend = await openMemoryBackend();
+  const { queues } = backend.database(undefined);
+  const payload = Uint8Array.of(0xff, 0x0f, 0x30);
+  const backoffSchedule = { intervalsMs: [1] };
+  await queues.setSchedule({
+    name: 'report',
+    cron: '@yearly',
+    payload,
+    skipIfQueued: true,
+    backoffSchedule,
+  });
+  const page = await browser.open((await serveConsole(backend)).link('/queues'));
+  const click = async (name: string) =>
+    await page.getByRole('button', { name, exact: true }).click();
+  const dialog = page.getByRole('dialog');
+  await click('Run now');
+  await click('Run');
+  await page.getByText('Run queued. It waits, because no program listens').waitFor();
+  await click('Run now');
+  await click('Run');
+  await dialog.getByText('not started: an earlier run is waiting or running').waitFor();
+  await click('Cancel');
+  await click('Runs');
+  await dialog.getByText('No run has ended yet').waitFor();
+
+  for (const error of ['<b>no mail server</b>\nsecond line', 'still none']) {
+    const { messages } = await queues.receive({ waitMs: 20_000 });
+    await queues.reject(messages[0].delivery, error);
+  }
+  await dialog.getByText('still none').waitFor();
+  expect(await dialog.getByRole('row').allInnerTexts()).toEqual([
+    expect.stringMatching(/duration/i),
+    expect.stringMatching(/^failed \(manual, attempt 2\).*\d m?s\s+still none$/s),
+    expect.stringMatching(/^failed \(manual, retried\).*\d m?s\s+<b>no mail server<\/b>$/s),
+  ]);
+  await expectAccessible(page);
+  await click('Close');
+  await page.getByRole('cell', { name: 'failed', exact: true }).waitFor();
+});

@@ -2,11 +2,13 @@
 import { Hono } from 'hono';
 import type { Context } from 'hono';
 import * as v from 'valibot';
+import { decodeRun, describeOutcome, describeWait, noRunTexts } from '../../../../api/index.ts';
+import type { ScheduleRun } from '../../../../api/model/index.ts';
 import type { QueueCalls } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
 import { readBody } from '../input.ts';
 import { describePayload, readPayload } from './routes.ts';
-import type { Schedule } from './types.ts';
+import type { Run, RunResult, Schedule } from './types.ts';
 
 const trimmed = v.pipe(v.string(), v.trim());
 const setBody = v.object({
@@ -17,21 +19,37 @@ const setBody = v.object({
   text: v.string(),
   skipIfQueued: v.boolean(),
 });
-const deleteBody = v.object({ name: v.string() });
+const nameBody = v.object({ name: v.string() });
+
+function describeRun(run: ScheduleRun): Run {
+  const { outcome, tickMs, startedMs, endedMs, reason, error = '' } = run;
+  const note = reason === undefined ? error : noRunTexts[reason];
+  return { outcome, tickMs, startedMs, endedMs, label: describeOutcome(run), note };
+}
+
+async function runNow(queues: QueueCalls, name: string): Promise<RunResult> {
+  const schedule = (await queues.schedules()).find((each) => each.name === name);
+  // Before the write, so that a failed read does not hide a queued run.
+  const hasConsumer = schedule === undefined ? null : await queues.hasConsumer(schedule.topic);
+  const result = await queues.runSchedule(name);
+  const cause = result.ok ? describeWait(result.isBehind, hasConsumer) : noRunTexts[result.reason];
+  return { isQueued: result.ok, cause };
+}
 
 export function scheduleRoutes(backend: Backend): Hono {
   const queuesOf = (c: Context): QueueCalls => backend.database(c.req.query('db')).queues;
   return new Hono()
     .get('/', async (c) => {
-      const all = await queuesOf(c).schedules();
+      const all = await queuesOf(c).schedules({ withRuns: true });
       const schedules = all.map(
-        ({ name, cron, timeZone, topic, nextTickMs, payload }): Schedule => ({
+        ({ name, cron, timeZone, topic, nextTickMs, payload, lastRuns }): Schedule => ({
           name,
           cron,
           timeZone,
           topic,
           nextTickMs,
           value: describePayload(payload),
+          runs: lastRuns?.runs.map((run) => describeRun(decodeRun(run))) ?? null,
         }),
       );
       return c.json(schedules);
@@ -41,8 +59,12 @@ export function scheduleRoutes(backend: Backend): Hono {
       await queuesOf(c).setSchedule({ ...schedule, payload: readPayload(text) });
       return c.json({});
     })
+    .post('/run', async (c) => {
+      const { name } = await readBody(c, nameBody);
+      return c.json(await runNow(queuesOf(c), name));
+    })
     .post('/delete', async (c) => {
-      const { name } = await readBody(c, deleteBody);
+      const { name } = await readBody(c, nameBody);
       await queuesOf(c).deleteSchedule(name);
       return c.json({});
     });

@@ -8,9 +8,11 @@
  *   POST   /api/queues/dead-letters          DeadLetterChange -> Changed
  *   GET    /api/schedules                    -> Schedule[]
  *   POST   /api/schedules                    ScheduleRequest
+ *   POST   /api/schedules/run                { name } -> RunResult
  *   POST   /api/schedules/delete             { name }
  */
 import type { MessageState } from '../../../../api/index.ts';
+import type { ScheduleRun } from '../../../../api/model/index.ts';
 import type { ValueNode } from '../data/types.ts';
 
 export type Queues = { readonly queues: readonly Queue[]; readonly hasMore: boolean };
@@ -83,7 +85,21 @@ export type Changed = { readonly count: number };
 
 type ScheduleTexts = Readonly<Record<'name' | 'cron' | 'timeZone' | 'topic', string>>;
 
-export type Schedule = ScheduleTexts & { readonly nextTickMs: number; readonly value: ValueNode };
+export type Schedule = ScheduleTexts & {
+  readonly nextTickMs: number;
+  readonly value: ValueNode;
+  /** Newest first. Null if the cluster's version keeps none. */
+  readonly runs: readonly Run[] | null;
+};
+
+/** `label` is the outcome with its details. `note` is the error, or why the ticks were skipped. */
+export type Run = Pick<ScheduleRun, 'outcome' | 'tickMs' | 'startedMs' | 'endedMs'> & {
+  readonly label: string;
+  readonly note: string;
+};
+
+/** `cause` says why the run was not queued, or what a queued run waits for. */
+export type RunResult = { readonly isQueued: boolean; readonly cause?: string | undefined };
 
 export type ScheduleRequest = ScheduleTexts & {
   readonly text: string;

@@ -11,6 +11,7 @@ import { InlineValue } from '../data/value.tsx';
 import type { Db } from '../data/view.ts';
 import { nameOf, refreshMs } from './messages.tsx';
 import { ScheduleDialog } from './schedule-dialog.tsx';
+import { LastRun, RunDialog, RunsDialog } from './schedule-runs.tsx';
 
 const columns: Column<Schedule>[] = [
   {
@@ -49,6 +50,8 @@ const columns: Column<Schedule>[] = [
 export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): ReactNode {
   const [isAdding, setAdding] = useState(false);
   const [deleting, setDeleting] = useState<string>();
+  const [running, setRunning] = useState<string>();
+  const [shownName, setShownName] = useState<string>();
   const query = useQuery({
     queryKey: ['schedules', db],
     queryFn: async ({ signal }) =>
@@ -61,20 +64,39 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
       .finally(() => void query.refetch());
     toast('Schedule deleted');
   };
+  const shown = query.data?.find(({ name }) => name === shownName);
+  const lastRun: Column<Schedule> = {
+    header: 'Last run',
+    render: ({ runs }) => <LastRun runs={runs} />,
+  };
   const actions: Column<Schedule> = {
     header: 'Actions',
     hideHeader: true,
     numeric: true,
     render: ({ name }) => (
-      <Button
-        small
-        variant="ghost"
-        icon="trash"
-        disabled={isReadOnly}
-        onClick={() => setDeleting(name)}
-      >
-        Delete
-      </Button>
+      <>
+        <Button small variant="ghost" icon="table" onClick={() => setShownName(name)}>
+          Runs
+        </Button>
+        <Button
+          small
+          variant="ghost"
+          icon="play"
+          disabled={isReadOnly}
+          onClick={() => setRunning(name)}
+        >
+          Run now
+        </Button>
+        <Button
+          small
+          variant="ghost"
+          icon="trash"
+          disabled={isReadOnly}
+          onClick={() => setDeleting(name)}
+        >
+          Delete
+        </Button>
+      </>
     ),
   };
   const add = (
@@ -94,7 +116,7 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
             ) : (
               <Table
                 label="Schedules"
-                columns={[...columns, actions]}
+                columns={[...columns, lastRun, actions]}
                 rows={rows}
                 rowKey={({ name }) => name}
               />
@@ -104,6 +126,10 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
       </Card>
       {isAdding && (
         <ScheduleDialog db={db} existing={query.data ?? []} onClose={() => setAdding(false)} />
+      )}
+      {shown && <RunsDialog schedule={shown} onClose={() => setShownName(undefined)} />}
+      {running !== undefined && (
+        <RunDialog db={db} name={running} onClose={() => setRunning(undefined)} />
       )}
       {deleting !== undefined && (
         <ConfirmDialog

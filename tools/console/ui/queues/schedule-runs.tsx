@@ -1,0 +1,87 @@
+/** The last runs of a schedule, and the dialog that runs it now. */
+import { useQueryClient } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+import type { Run, RunResult, Schedule } from '../../server/queues/types.ts';
+import { api, withQuery } from '../api/index.ts';
+import { Badge, Button, ConfirmDialog, Dialog, EmptyState } from '../components/index.ts';
+import { formatDuration, RelativeTime, Table, toast } from '../components/index.ts';
+import type { Column, Tone } from '../components/index.ts';
+import type { Db } from '../data/view.ts';
+
+const tones: Readonly<Record<Run['outcome'], Tone>> = {
+  succeeded: 'ok',
+  failed: 'danger',
+  cancelled: 'warning',
+  skipped: 'neutral',
+  unknown: 'neutral',
+};
+
+const columns: Column<Run>[] = [
+  {
+    header: 'Outcome',
+    render: ({ outcome, label }) => <Badge tone={tones[outcome]}>{label}</Badge>,
+  },
+  { header: 'Tick', render: ({ tickMs }) => new Date(tickMs).toLocaleString() },
+  {
+    header: 'Started',
+    numeric: true,
+    render: ({ startedMs }) => (startedMs === undefined ? '–' : <RelativeTime atMs={startedMs} />),
+  },
+  {
+    header: 'Duration',
+    numeric: true,
+    render: ({ startedMs, endedMs }) =>
+      startedMs === undefined ? '–' : formatDuration(endedMs - startedMs),
+  },
+  { header: 'Cause', render: ({ note }) => <span className="run-note">{note}</span> },
+];
+
+export function LastRun({ runs }: Pick<Schedule, 'runs'>): ReactNode {
+  const last = runs?.find(({ outcome }) => outcome !== 'skipped');
+  return last === undefined ? '–' : <Badge tone={tones[last.outcome]}>{last.outcome}</Badge>;
+}
+
+export function RunsDialog(props: { schedule: Schedule; onClose: () => void }): ReactNode {
+  const { schedule, onClose } = props;
+  const { name, runs } = schedule;
+  return (
+    <Dialog
+      wide
+      title={`Runs of ${name}`}
+      onClose={onClose}
+      footer={<Button onClick={onClose}>Close</Button>}
+    >
+      {runs === null && (
+        <EmptyState icon="queue" title="The cluster keeps no runs yet">
+          It begins once all its nodes run release 0.7.0.
+        </EmptyState>
+      )}
+      {runs?.length === 0 && <EmptyState icon="queue" title="No run has ended yet" />}
+      {runs !== null && runs.length > 0 && (
+        <Table
+          label="Runs"
+          columns={columns}
+          rows={runs}
+          rowKey={(run) => `${runs.indexOf(run)}`}
+        />
+      )}
+    </Dialog>
+  );
+}
+
+export function RunDialog(props: { db: Db; name: string; onClose: () => void }): ReactNode {
+  const { db, name, onClose } = props;
+  const client = useQueryClient();
+  const run = async (): Promise<void> => {
+    const { isQueued, cause } = await api
+      .post<RunResult>(withQuery('/schedules/run', { db }), { name })
+      .finally(() => void client.invalidateQueries({ queryKey: ['queues', db] }));
+    if (!isQueued) throw new Error(`The run was not started: ${cause}.`);
+    toast(cause === undefined ? 'Run queued' : `Run queued. It waits, because ${cause}.`);
+  };
+  return (
+    <ConfirmDialog title={`Run ${name} now?`} action="Run" onConfirm={run} onClose={onClose}>
+      <p>Its message is queued as at a tick. The next tick stays as it is.</p>
+    </ConfirmDialog>
+  );
+}
