@@ -321,6 +321,18 @@ Examples:
   kvorum kv size
   kvorum kv size photos/ --limit 100 --output json`;
 
+export const historyHelp = `
+With --prefix, a row counts the changes of one minute under one next key part. The row "*" has the parts that are too many
+to name, such as ids. If deletions stand out, the command prints the "kvorum undo" that previews their undoing.
+
+The history is the node's change log, so the result says where that begins, and where it has a gap. A time without a zone
+is local. A delete is listed also if the key had no entry.
+
+Examples:
+  kvorum kv history users/ada
+  kvorum kv history --prefix orders/ --since 2h
+  kvorum kv history --prefix "" --since 14:00 --until 14:30 --output json`;
+
 export const setHelp = `
 An entry never expires early, and is removed within about a second of its expiry time. A time in the past is
 refused. Standard input must be UTF-8 or UTF-16, except with --type file.

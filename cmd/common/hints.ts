@@ -22,6 +22,7 @@ const readOnlyCommands: ReadonlySet<string> = new Set([
   'kv blob get',
   'kv count',
   'kv get',
+  'kv history',
   'kv list',
   'kv size',
   'kv watch',

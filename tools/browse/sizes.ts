@@ -57,8 +57,13 @@ export async function measureSizes(
 /** The chunks of an inline blob are entries, and are counted as such. */
 function bytesOf(value: Value | undefined): number {
   if (value === undefined) return 0;
+  return blobBytesOf(value) ?? value.bytes.length;
+}
+
+/** Returns the size of the blob whose header is `value`, if its content is not among the entries. */
+export function blobBytesOf(value: Value): number | undefined {
   const header = readHeader(value);
-  return header?.layout === 'uploaded' ? header.bytes : value.bytes.length;
+  return header?.layout === 'uploaded' ? header.bytes : undefined;
 }
 
 class SizeTally {

@@ -79,14 +79,17 @@ test('goes on after a node fails, and counts nothing twice', async () => {
 
 test('says where it stopped, after a failure and after Ctrl-C', async () => {
   const { store, kv } = await openMemoryKv();
-  let fail = (): Error => callError('PERMISSION_DENIED');
-  await breakLists(store, () => fail());
+  const fail = vi.fn<() => Error>(() => callError('PERMISSION_DENIED'));
+  await breakLists(store, fail);
   const failed = await kv('size');
   expect(failed).toMatchObject({ code: 5, stderr: expect.stringContaining('PERMISSION_DENIED') });
   expect(failed.stdout).toMatch(/\(so far\) +1 .*\nIncomplete: the keys after a were not counted/);
 
   const io = new FakeIo();
-  fail = () => (io.interrupt(), callError('DEADLINE_EXCEEDED'));
+  fail.mockImplementation(() => {
+    io.interrupt();
+    return callError('DEADLINE_EXCEEDED');
+  });
   const { code, stdout } = await kv('size --json', io);
   expect([code, JSON.parse(stdout)]).toMatchObject([130, { isComplete: false, lastKey: ['a'] }]);
 });
