@@ -137,6 +137,8 @@ test.each([
   'kv get',
   'kv list',
   'kv count',
+  'kv size',
+  'kv history',
   'kv set',
   'kv delete',
   'kv sum',

@@ -55,7 +55,7 @@ export async function readPast(
   { clock, signal, since, until, onProgress }: PastOptions,
   onCommit: (commit: PastCommit) => void,
 ): Promise<Coverage> {
-  const sinceMs = since?.kind === 'time' ? Math.max(0, since.time) : 0;
+  const sinceMs = since?.kind === 'time' ? Math.max(0, Math.floor(since.time)) : 0;
   const start = since?.kind === 'versionstamp' ? { since: since.bytes } : { sinceMs };
   let toMs = Math.min(clock.wall(), until?.kind === 'time' ? until.time : Infinity);
   let retainedFromMs: number | null = null;

@@ -8,6 +8,7 @@ import { connectRoutes } from './connect/routes.ts';
 import { dataRoutes } from './data/routes.ts';
 import { ApiError, describeFailure } from './errors.ts';
 import { allowHosts, isWrite, sameOriginOnly, secureResponses } from './guards.ts';
+import { historyRoutes } from './history/routes.ts';
 import { indexRoutes } from './indexes/routes.ts';
 import { issuerRoutes } from './issuers/routes.ts';
 import { pageRoutes } from './pages.ts';
@@ -40,6 +41,7 @@ export function createApp(
     .route('/cluster', clusterRoutes(backend, closing.signal))
     .route('/connect', connectRoutes(backend))
     .route('/data', dataRoutes(backend))
+    .route('/history', historyRoutes(backend, closing.signal))
     .route('/indexes', indexRoutes(backend))
     .route('/queues', queueRoutes(backend))
     .route('/schedules', scheduleRoutes(backend))

@@ -15,9 +15,9 @@ import type {
 } from '../../../client/core/index.ts';
 import type { ClientConnection } from '../../../net/index.ts';
 import { salvageOf } from '../../transfer/index.ts';
-import { backupCommand } from './backups/backup-command.ts';
-import type { BackupCommand, BackupSettings } from './backups/backup-command.ts';
 import type { ControlAction, ControlsState } from './cluster/types.ts';
+import { commandRunner } from './command.ts';
+import type { BackupSettings, RunCommand } from './command.ts';
 import { invalidRequest, notApplicable } from './errors.ts';
 import type { Target } from './session/types.ts';
 
@@ -44,7 +44,7 @@ export type Cluster = {
   readonly caFile: string | undefined;
   /** The CAs that replace the default ones, in PEM. */
   readonly ca: string | Uint8Array | undefined;
-  readonly backups: { readonly source: string | undefined; readonly run: BackupCommand };
+  readonly backups: { readonly source: string | undefined; readonly run: RunCommand };
 };
 
 /** The load and the faults of `kvorum up`. */
@@ -87,7 +87,7 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
     cluster.statusNow(endpoint, { timeoutMs, details: true });
   const backups = {
     source: options.backups?.source,
-    run: backupCommand(options, options.backups ?? {}),
+    run: commandRunner(options, options.backups ?? {}),
   };
   return {
     clock,

@@ -5,9 +5,9 @@ import type { BackupStatus } from '../../../../api/index.ts';
 import { backupOf, type ClusterView } from '../../../doctor/index.ts';
 import { viewAllGroups } from '../all-groups.ts';
 import type { Backend } from '../backend.ts';
+import type { CommandResult } from '../command.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
-import type { CommandResult } from './backup-command.ts';
 import type { Backups, Continuous, GroupBackup, Restore } from './types.ts';
 
 const databaseName = v.pipe(
@@ -37,7 +37,8 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
   return new Hono()
     .get('/', async (c) => c.json<Backups>({ ...(await findBackups(backend)), restore }))
     .get('/repository', async (c) => {
-      const call = { action: 'list', source: await requireSource(backend), options: [] } as const;
+      const operands = [await requireSource(backend)];
+      const call = { command: ['backup', 'list'], options: [], operands };
       listing ??= backend
         .cluster()
         .backups.run(call, closing)
@@ -57,7 +58,7 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
       restore = { ...started, state: 'running' };
       void backend
         .cluster()
-        .backups.run({ action: 'restore', source, options }, closing)
+        .backups.run({ command: ['backup', 'restore'], options, operands: [source] }, closing)
         .then((result) => (restore = endOf(started, result)));
       return c.json({}, 202);
     });

@@ -3,6 +3,7 @@ import './data.css';
 import './table/table.css';
 import './value.css';
 import './dialogs.css';
+import './history/history.css';
 import { useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
@@ -19,6 +20,7 @@ import type { EditorStart } from './editor.tsx';
 import { EntryPane } from './entry-pane.tsx';
 import { Breadcrumbs, Pager } from './folder-bars.tsx';
 import { GoTo } from './go-to.tsx';
+import { PrefixHistory } from './history/prefix-history.tsx';
 import { useKeyDown } from './key-down.ts';
 import { useFolder, useIsReadOnly, useLiveUpdates } from './queries.ts';
 import { FilterBar } from './table/filters.tsx';
@@ -129,9 +131,10 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const isFiltered = (view.filters ?? []).length > 0;
   const isWhole = hasKeys && !isFiltered && shownIndex === undefined;
   const hint = isFiltered ? 'This takes the whole prefix. Clear the filters first.' : undefined;
+  const showsHistory = view.history !== undefined && key === undefined;
   const closeEntry = (): void => {
     focusTable();
-    navigate(hrefOf({ ...view, key: undefined }));
+    navigate(hrefOf({ ...view, key: undefined, history: undefined }));
   };
   useKeyDown((event) => {
     const isTaken = event.target instanceof Element && event.target.closest('dialog, form');
@@ -142,9 +145,21 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
       <div className="browser-header">
         <Breadcrumbs view={view} parts={sheet?.prefix} />
         {shownIndex && <Badge tone="accent">Index</Badge>}
-        <Badge tone={isLive ? 'ok' : 'warning'} dot>
-          {isLive ? 'Live' : 'Not live'}
-        </Badge>
+        {!showsHistory && (
+          <Badge tone={isLive ? 'ok' : 'warning'} dot>
+            {isLive ? 'Live' : 'Not live'}
+          </Badge>
+        )}
+        <Button
+          small
+          variant="ghost"
+          icon="backup"
+          aria-pressed={showsHistory}
+          disabled={shownIndex !== undefined && !showsHistory}
+          onClick={() => navigate(hrefOf({ db, prefix, history: showsHistory ? undefined : '1' }))}
+        >
+          History
+        </Button>
         <Button
           small
           variant="ghost"
@@ -166,7 +181,14 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           {parts.length === 0 ? 'Delete all' : 'Delete prefix'}
         </Button>
       </div>
-      <div className="folder" aria-busy={query.isPlaceholderData || showsSearch !== isSearch(view)}>
+      {showsHistory && (
+        <PrefixHistory key={prefix} db={db} prefix={prefix} isReadOnly={isReadOnly} />
+      )}
+      <div
+        className="folder"
+        hidden={showsHistory}
+        aria-busy={query.isPlaceholderData || showsSearch !== isSearch(view)}
+      >
         <FilterBar
           key={prefix}
           view={view}
@@ -209,7 +231,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
       {key !== undefined && (
         <EntryPane
           key={key}
-          db={db}
+          view={view}
           path={key}
           isReadOnly={isReadOnly}
           onEdit={(start) => onTask({ kind: 'edit', ...start })}

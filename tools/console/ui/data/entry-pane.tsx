@@ -1,7 +1,7 @@
 /** The open entry, beside the table. */
 import { useState } from 'react';
 import type { ReactNode } from 'react';
-import { Redirect } from 'wouter';
+import { Link, Redirect } from 'wouter';
 import type { Entry, EntryView } from '../../server/data/types.ts';
 import { downloadUrl } from '../api/index.ts';
 import {
@@ -17,32 +17,43 @@ import {
 import { DeleteEntryDialog } from './delete-dialogs.tsx';
 import type { EditorStart } from './editor.tsx';
 import { describeExpiry } from './expiry-field.tsx';
+import { EntryHistory } from './history/entry-history.tsx';
 import { useEntry } from './queries.ts';
 import { Key, keyLiteral } from './text.tsx';
 import { ValueTree } from './value.tsx';
 import { hrefOf, parentOf } from './view.ts';
-import type { Db } from './view.ts';
+import type { Db, View } from './view.ts';
 
 type Props = {
-  db: Db;
+  view: View;
   path: string;
   isReadOnly: boolean;
   onEdit: (start: EditorStart) => void;
   onClose: () => void;
 };
 
-export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): ReactNode {
+export function EntryPane({ view, path, isReadOnly, onEdit, onClose }: Props): ReactNode {
+  const { db, history } = view;
   const query = useEntry(db, path);
   /** The entry as it was when the user chose to delete it. */
   const [doomed, setDoomed] = useState<Entry>();
   const { key, entry } = query.data ?? {};
   const edit = (): void => onEdit({ db, path, entry: entry ?? null });
+  const tab = (label: string, shows: View['history']): ReactNode => (
+    <Link
+      replace
+      href={hrefOf({ ...view, history: shows })}
+      aria-current={(shows === undefined) === (history === undefined) ? 'page' : undefined}
+    >
+      {label}
+    </Link>
+  );
   // The key of an index cannot be written, so the entry that it points at is opened.
   if (entry?.primaryKey !== undefined) {
     return (
       <Redirect
         replace
-        to={hrefOf({ db, prefix: parentOf(entry.primaryKey), key: entry.primaryKey })}
+        to={hrefOf({ db, prefix: parentOf(entry.primaryKey), key: entry.primaryKey, history })}
       />
     );
   }
@@ -64,15 +75,23 @@ export function EntryPane({ db, path, isReadOnly, onEdit, onClose }: Props): Rea
           <Download db={db} path={path} entry={entry} />
         </div>
       )}
-      <Loaded query={query}>
-        {(data) =>
-          data.entry ? (
-            <Details entry={data.entry} />
-          ) : (
-            <Missing view={data} onCreate={isReadOnly ? undefined : edit} />
-          )
-        }
-      </Loaded>
+      <nav className="entry-tabs" aria-label="Views of the entry">
+        {tab('Value', undefined)}
+        {tab('History', '1')}
+      </nav>
+      {history === undefined ? (
+        <Loaded query={query}>
+          {(data) =>
+            data.entry ? (
+              <Details entry={data.entry} />
+            ) : (
+              <Missing view={data} onCreate={isReadOnly ? undefined : edit} />
+            )
+          }
+        </Loaded>
+      ) : (
+        <EntryHistory db={db} path={path} />
+      )}
       {doomed && key && (
         <DeleteEntryDialog
           db={db}
@@ -157,7 +176,7 @@ function Missing({
     <EmptyState icon="search" title="This key has no entry" action={action}>
       {numeral
         ? `The part "${numeral.text}" is a string. For the number, write #${numeral.text}.`
-        : 'It was never set, was deleted, or has expired.'}
+        : 'It was never set, was deleted, or has expired. Its history may say which.'}
     </EmptyState>
   );
 }

@@ -23,13 +23,15 @@ export type View = {
   readonly desc?: string | undefined;
   /** If present, no index is used. */
   readonly scan?: string | undefined;
+  /** If present, the page shows the history of `key`, or else of `prefix`. */
+  readonly history?: string | undefined;
 };
 
 export function useView(): View {
   // The router's own hooks decode the query twice, which would turn the escapes of a key into syntax.
   const search = new URLSearchParams(useSearch());
-  const [db, prefix = '', key, from, before, last, sort, desc, scan] =
-    'db prefix key from before last sort desc scan'
+  const [db, prefix = '', key, from, before, last, sort, desc, scan, history] =
+    'db prefix key from before last sort desc scan history'
       .split(' ')
       .map((name) => search.get(name) ?? undefined);
   const filters = search.getAll('field').map((field, at) => ({
@@ -37,7 +39,7 @@ export function useView(): View {
     op: operators.find((op) => op === search.getAll('op')[at]) ?? 'eq',
     value: search.getAll('value')[at] ?? '',
   }));
-  const view = { db, prefix, key, from, before, last, filters, sort, desc, scan };
+  const view = { db, prefix, key, from, before, last, filters, sort, desc, scan, history };
   return key === undefined || key === prefix || isSearch(view)
     ? view
     : { ...view, prefix: parentOf(key) };
@@ -58,7 +60,7 @@ export function firstPage(view: View): View {
 
 /** The view with other filters or another sort. */
 export function searching(view: View, changes: Partial<View>): View {
-  return { ...firstPage(view), key: undefined, scan: undefined, ...changes };
+  return { ...firstPage(view), key: undefined, scan: undefined, history: undefined, ...changes };
 }
 
 export function hrefOf(view: View): string {
@@ -66,7 +68,7 @@ export function hrefOf(view: View): string {
 }
 
 export function addressOf(path: string, view: View): string {
-  const { db, prefix, key, from, before, last, filters = [], sort, desc, scan } = view;
+  const { db, prefix, key, from, before, last, filters = [], sort, desc, scan, history } = view;
   const isImplied = !isSearch(view) && prefix === (key === undefined ? '' : parentOf(key));
   const query = {
     db,
@@ -78,6 +80,7 @@ export function addressOf(path: string, view: View): string {
     from,
     before,
     last,
+    history,
   };
   return [
     withQuery(path, query),

@@ -41,7 +41,7 @@ type Search = {
 /** The search starts again when `indexes` changes. */
 export function useSearch(view: View, indexes: string): Search {
   const { db } = view;
-  const address = addressOf('/data/search', { ...view, key: undefined });
+  const address = addressOf('/data/search', { ...view, key: undefined, history: undefined });
   const [round, setRound] = useState(0);
   const query = useQuery<First>({
     queryKey: ['data', db, address, indexes, round],

@@ -1,8 +1,8 @@
-/** Runs `kvorum backup` in a process of its own, because a restore would keep the console's thread busy for minutes. */
+/** Runs `kvorum` in a process of its own, because a restore or an undo would keep the console's thread busy for minutes. */
 import { spawn } from 'node:child_process';
 import * as v from 'valibot';
-import { interruptMessage } from '../../../../base/pinned-messages.ts';
-import { nodeCommand } from '../../../launcher/index.ts';
+import { interruptMessage } from '../../../base/pinned-messages.ts';
+import { nodeCommand } from '../../launcher/index.ts';
 
 const outputCharactersMax = 16 * 1024 * 1024;
 
@@ -23,24 +23,27 @@ export type CommandResult =
   /** `isRefused`: the command says that it changed nothing. */
   | { readonly message: string; readonly isRefused: boolean };
 
-/** An option with a value has the form `--name=value`, so that no value can become an option. Never rejects. */
-export type BackupCommand = (
-  call: {
-    readonly action: 'list' | 'restore';
-    readonly source: string;
-    readonly options: readonly string[];
-  },
-  signal: AbortSignal,
-) => Promise<CommandResult>;
+/** A command that reads backups. */
+export type CommandCall = {
+  readonly command: readonly string[];
+  /** An option with a value has the form `--name=value`, so that no value can become an option. */
+  readonly options: readonly string[];
+  readonly operands?: readonly string[];
+  /** The exit codes, besides 0, with which the command may print a result. */
+  readonly resultCodes?: readonly number[];
+};
+
+/** Never rejects. */
+export type RunCommand = (call: CommandCall, signal: AbortSignal) => Promise<CommandResult>;
 
 const failure = v.object({
   error: v.object({ message: v.string(), outcome: v.optional(v.string()) }),
 });
 
-export function backupCommand(
+export function commandRunner(
   { endpoints, token }: Connection,
   { identityFiles = [], caFile, environment }: BackupSettings,
-): BackupCommand {
+): RunCommand {
   const env = {
     ...environment,
     // The token is the console's own, whatever the environment names.
@@ -54,14 +57,13 @@ export function backupCommand(
     `--endpoint=${endpoints.join(',')}`,
     ...identityFiles.map((path) => `--identity=${path}`),
   ];
-  return async ({ action, source, options }, signal) => {
+  return async ({ command, options, operands = [], resultCodes = [] }, signal) => {
     const [node = '', ...args] = nodeCommand([
-      'backup',
-      action,
+      ...command,
       ...common,
       ...options,
       '--',
-      source,
+      ...operands,
     ]);
     const child = spawn(node, args, { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
     const printed = { stdout: '', stderr: '' };
@@ -84,7 +86,9 @@ export function backupCommand(
         });
       }
       child.on('error', fail).once('close', (code, killedBy) => {
-        if (code === 0) resolve({ json: lastJsonOf(printed.stdout) });
+        const json = lastJsonOf(printed.stdout);
+        const hasResult = code !== null && resultCodes.includes(code) && json !== undefined;
+        if (code === 0 || hasResult) resolve({ json });
         fail(new Error(`the command ended with ${code ?? killedBy}: ${printed.stderr}`));
       });
       if (signal.aborted) onAbort();
