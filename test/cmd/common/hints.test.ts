@@ -12,7 +12,7 @@ const leaves = commands.filter((command) => command.commands.length === 0);
 
 /** Kept apart from the declaration, so that a wrong entry there fails here. */
 const readingVerbs =
-  /^(?:get|list|count|size|history|watch|watch-list|peek|stats|length|verify|status|doctor|top|members|regions|safe-to-stop|export|console|sim|help|completion)$/;
+  /^(?:get|list|count|size|history|watch|watch-list|peek|runs|stats|length|verify|status|doctor|top|members|regions|safe-to-stop|export|console|sim|help|completion)$/;
 const dangerousFlags =
   /^--(?:yes|force|all|delete|clear|empty|replaces?|discard-changes|revoke-others|take-copy|restart|fresh|admin|auto-heal)$/;
 
