@@ -19,6 +19,7 @@ export class ChangesChecker {
   readonly #deps: { readonly changes: ChangeModel; readonly findings: Findings };
   /** The index up to which all commits were delivered. Undefined if the node chooses the start. */
   #position: number | undefined;
+  #sinceMs: number | undefined;
   /** Commits received. */
   count = 0;
 
@@ -34,13 +35,53 @@ export class ChangesChecker {
     return this.#position;
   }
 
-  /** The reader subscribes again from `since`. */
-  begin(since: number | undefined): void {
+  /** The reader subscribes again from `since`, or from a time that the log has reached. */
+  begin(since: number | undefined, sinceMs?: number): void {
     this.#position = since;
+    this.#sinceMs = sinceMs;
+  }
+
+  /** A node claims that its history, which begins after `index`, has every commit from `timeMs` on. */
+  onOldest(index: number, timeMs: number): void {
+    const { findings, changes } = this.#deps;
+    const lost = changes.between({ after: 0, upTo: index }, this.#reader.range).at(-1);
+    findings.require(
+      lost === undefined || changes.timeOf(lost.index) < timeMs,
+      'changes',
+      () =>
+        `${this.#reader.name} is told that no commit since ${timeMs} is missing, but ${lost?.index} is`,
+    );
+  }
+
+  /** A feed until now has ended. Entry `floor` was committed before the call. */
+  onEnd(floor: number): void {
+    this.#deps.findings.require(
+      (this.#position ?? -1) >= floor,
+      'changes',
+      () => `${this.#reader.name} ends at index ${this.#position}, before ${floor}`,
+    );
+  }
+
+  /** Only a commit without a time may be delivered although it is too early. */
+  #checkStart(position: number, sinceMs: number): void {
+    const { findings, changes } = this.#deps;
+    const wrong = changes
+      .between({ after: 0, upTo: Infinity }, this.#reader.range)
+      .find(({ index, timeMs = Infinity }) =>
+        index <= position ? changes.timeOf(index) >= sinceMs : timeMs < sinceMs,
+      );
+    findings.require(
+      wrong === undefined,
+      'changes',
+      () =>
+        `${this.#reader.name} starts the time ${sinceMs} at index ${position}, on the wrong side of ${wrong?.index}`,
+    );
   }
 
   /** The reader receives `commits` as everything up to index `upTo`. */
   onCommits(commits: readonly ModelCommit[], upTo: number): void {
+    if (this.#position === undefined && this.#sinceMs !== undefined)
+      this.#checkStart(upTo, this.#sinceMs);
     const after = this.#position ?? upTo;
     this.#position = upTo;
     this.count += commits.length;
@@ -97,7 +138,7 @@ export class ChangesChecker {
 }
 
 /** Formats a commit, keeping the key order so that it is compared too. */
-function describe({ index, ranges, changes }: ModelCommit): string {
+function describe({ index, timeMs, ranges, changes }: ModelCommit): string {
   const texts = [
     ...ranges.map(({ start, end }) => `${encodeURI(start)} to ${encodeURI(end)} deleted`),
     ...[...changes].map(([key, { kind, value = '', expiresAt }]) => {
@@ -105,5 +146,5 @@ function describe({ index, ranges, changes }: ModelCommit): string {
       return `${encodeURI(key)} ${kind} ${encodeURI(String(value))}${expiry}`;
     }),
   ];
-  return `${index}: ${texts.join(', ')}`;
+  return `${index} at ${timeMs}: ${texts.join(', ')}`;
 }

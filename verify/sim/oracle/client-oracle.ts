@@ -189,6 +189,7 @@ export class ClientOracle {
     const command = this.catalog.resolve(logged);
     if (command !== undefined) this.#gate.onApplied(entry, command);
     this.model.advance(entry);
+    this.model.changes.onEntry(entry.index, this.model.now, this.#gate.version);
     this.model.stamps.apply(entry, logged, this.model.now);
     this.bookings.advance(this.model.now);
     if (command?.kind === 'atomic' && applied.result?.kind === 'committed') {

@@ -1,6 +1,6 @@
 /**
  * Reads the change feed of a range with the real client, moving from node to node. It pauses, stops, and resumes where
- * it was or from any earlier versionstamp. What it receives is checked against the log.
+ * it was, or from any earlier versionstamp or time. Some reads end at the present. What it receives is checked against the log.
  */
 import type { Random } from '../../../base/random.ts';
 import { followChanges } from '../../../client/core/index.ts';
@@ -34,6 +34,12 @@ export type ChangeReaderDeps = {
   readonly cluster: Cluster;
   readonly model: KvModel;
   readonly findings: Findings;
+};
+
+type Span = {
+  readonly since: number | undefined;
+  readonly sinceMs: number | undefined;
+  readonly untilNow: boolean;
 };
 
 type Event = ReturnType<typeof followChanges> extends AsyncGenerator<infer Item> ? Item : never;
@@ -103,15 +109,28 @@ export class ChangeReader {
       });
       const { position } = this.#checker;
       const anywhere = 1 + Math.floor(random.next() * model.lastIndex);
-      const how = pick(random, ['on', 'on', 'anywhere', 'from now on'] as const);
-      const since = { on: position, anywhere, 'from now on': undefined }[how];
-      this.#checker.begin(since);
-      await this.#read(since, call.signal);
+      const how = pick(random, ['on', 'on', 'anywhere', 'from now on', 'at a time'] as const);
+      const since = { on: position, anywhere, 'from now on': undefined, 'at a time': undefined }[
+        how
+      ];
+      const sinceMs = how === 'at a time' ? this.#drawTime() : undefined;
+      const untilNow = !this.#isStopped && chance(random, 0.3);
+      const floor = model.lastIndex;
+      this.#checker.begin(since, sinceMs);
+      await this.#read({ since, sinceMs, untilNow }, call.signal);
+      if (!call.signal.aborted) this.#checker.onEnd(floor);
       await this.#sleep(pauseMsMax);
     }
   }
 
-  async #read(since: number | undefined, signal: AbortSignal): Promise<void> {
+  /** Returns the time of an entry, more often of a recent one, or a millisecond later. */
+  #drawTime(): number {
+    const { random, model } = this.#deps;
+    const index = Math.ceil(model.lastIndex * (1 - random.next() ** 2));
+    return Math.min(model.changes.timeOf(index) + pick(random, [0, 1]), Math.floor(model.now));
+  }
+
+  async #read({ since, sinceMs, untilNow }: Span, signal: AbortSignal): Promise<void> {
     const { cluster, random } = this.#deps;
     const restMs = pick(random, [0, 100, 1000]);
     const { range, rangeDeletes } = this.#reader;
@@ -119,6 +138,8 @@ export class ChangeReader {
       range: { start: bytesOf(range.start), end: bytesOf(range.end) },
       rangeDeletes,
       since: since === undefined ? undefined : this.#deps.model.stamps.versionstampAt(since),
+      sinceMs,
+      untilNow,
       timeoutMs: Infinity,
       signal,
     };
@@ -134,19 +155,24 @@ export class ChangeReader {
 
   #checkEvent(event: Event): void {
     const { stamps } = this.#deps.model;
-    const upTo = event.versionstamp === undefined ? 0 : stamps.indexOf(event.versionstamp);
+    const indexOf = (versionstamp: Uint8Array | undefined): number =>
+      versionstamp === undefined ? 0 : stamps.indexOf(versionstamp);
+    const upTo = indexOf(event.versionstamp);
     this.#deps.cluster.trace(
       undefined,
       () => `${this.#reader.name} receives ${event.kind} up to ${upTo}`,
     );
+    if (event.kind !== 'commits' && event.oldest !== undefined)
+      this.#checker.onOldest(indexOf(event.oldest.versionstamp), event.oldest.timeMs);
     if (event.kind === 'resync') {
       this.#checker.onResync(event.reason, upTo);
       return;
     }
     const commits = event.kind === 'commits' ? event.commits : [];
     this.#checker.onCommits(
-      commits.map(({ versionstamp, changes, deletedRanges = [] }) => ({
+      commits.map(({ versionstamp, timeMs, changes, deletedRanges = [] }) => ({
         index: stamps.indexOf(versionstamp),
+        timeMs,
         ranges: deletedRanges.map(({ start, end }) => ({ start: textOf(start), end: textOf(end) })),
         changes: new Map(
           changes.map(({ key, kind, value, expireAtMs }): [string, ModelChange] => [

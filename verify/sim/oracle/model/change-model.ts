@@ -11,6 +11,8 @@ export type ModelChange = {
 export type ModelCommit = {
   /** Of its entry, which separate commits share. */
   readonly index: number;
+  /** The time that a feed reports. */
+  readonly timeMs?: number | undefined;
   /** The deleted ranges. They apply before `changes`. */
   readonly ranges: readonly ModelRange[];
   /** By model key. */
@@ -20,9 +22,23 @@ export type ModelCommit = {
 export class ChangeModel {
   /** In log order. */
   readonly #commits: ModelCommit[] = [];
+  /** The log time of each entry, by index. */
+  readonly #times: number[] = [];
+  #hasTimes = false;
+
+  /** Call it before adding the entry's commits. */
+  onEntry(index: number, now: number, clusterVersion: number): void {
+    this.#times[index] = Math.floor(now);
+    this.#hasTimes = clusterVersion >= 7;
+  }
 
   add(commit: ModelCommit): void {
-    this.#commits.push(commit);
+    this.#commits.push(this.#hasTimes ? { ...commit, timeMs: this.timeOf(commit.index) } : commit);
+  }
+
+  /** Also knows the times that a feed does not report. */
+  timeOf(index: number): number {
+    return this.#times[index] ?? 0;
   }
 
   /** Returns the commits in (`after`, `upTo`] that touch `range`, clipped to it and with sorted keys. */
@@ -39,10 +55,11 @@ export class ChangeModel {
   }
 }
 
-function clip({ index, ranges, changes }: ModelCommit, to: ModelRange): ModelCommit {
+function clip({ index, timeMs, ranges, changes }: ModelCommit, to: ModelRange): ModelCommit {
   const own = [...changes].filter(([key]) => isInRange(key, to));
   return {
     index,
+    timeMs,
     ranges: ranges
       .map(({ start, end }) => ({
         start: start > to.start ? start : to.start,
