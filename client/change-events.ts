@@ -22,9 +22,17 @@ function* toEvents<T>(codec: ValueCodec, event: ChangesEvent): Generator<KvChang
     return;
   }
   const versionstamp = formatVersionstamp(event.versionstamp ?? new Uint8Array(10));
-  yield event.kind === 'progress'
-    ? { kind: 'progress', versionstamp }
-    : { kind: 'resync', reason: event.reason, versionstamp };
+  if (event.kind === 'progress') {
+    yield { kind: 'progress', versionstamp };
+    return;
+  }
+  const { reason, oldest } = event;
+  yield {
+    kind: 'resync',
+    reason,
+    versionstamp,
+    ...(oldest && { retainedSince: new Date(oldest.timeMs) }),
+  };
 }
 
 type WireCommit = Extract<ChangesEvent, { kind: 'commits' }>['commits'][number];
@@ -33,11 +41,12 @@ type WireChange = WireCommit['changes'][number];
 function toCommitEvent<T>(codec: ValueCodec, commit: WireCommit): KvChangesEvent<T> {
   const versionstamp = formatVersionstamp(commit.versionstamp);
   const changes = toChanges<T>(codec, commit.changes, versionstamp);
-  if (commit.deletedRanges === undefined) return { kind: 'commit', versionstamp, changes };
+  const time = commit.timeMs === undefined ? undefined : new Date(commit.timeMs);
+  if (commit.deletedRanges === undefined) return { kind: 'commit', versionstamp, time, changes };
   const deletedRanges = commit.deletedRanges.map(toDeletedRange);
   // Other gRPC clients can delete between bounds that are no keys, which a selector cannot express.
   return deletedRanges.every((range) => range !== undefined)
-    ? { kind: 'commit', versionstamp, changes, deletedRanges }
+    ? { kind: 'commit', versionstamp, time, changes, deletedRanges }
     : { kind: 'resync', reason: 'rangeDeleted', versionstamp };
 }
 

@@ -1,5 +1,6 @@
 /** Implements `Kv.changes`. */
 import { owned } from '../base/byte-arrays.ts';
+import { isA } from '../base/realms.ts';
 import { readChanges } from './change-events.ts';
 import type { Calls } from './internal/calls.ts';
 import { longLivedStream } from './internal/long-lived-stream.ts';
@@ -18,9 +19,16 @@ export function changesOf<T>(
   const options = {
     timeoutMs,
     rangeDeletes,
-    ...(since !== undefined && { since: owned(stampBytes(since)) }),
+    ...(since !== undefined && startOf(since)),
   };
   return longLivedStream(calls, signal, (abortSignal) =>
     readChanges<T>(calls, range, { ...options, signal: abortSignal }),
   );
+}
+
+function startOf(since: string | Date): { since: Uint8Array } | { sinceMs: number } {
+  if (!isA(since, 'Date')) return { since: owned(stampBytes(since)) };
+  const sinceMs = since.getTime();
+  if (Number.isNaN(sinceMs)) throw new TypeError('since is an invalid Date');
+  return { sinceMs };
 }

@@ -169,8 +169,11 @@ export type KvListPage<T> = KvEntry<T>[] & {
 
 /** The options of `changes`. */
 export type KvChangesOptions = {
-  /** Starts after this versionstamp, taken from a commit, an entry or an event. Default: the current state. */
-  since?: string | undefined;
+  /**
+   * Starts after this versionstamp, taken from a commit, an entry or an event. With a `Date`, starts with the first commit
+   * at or after that time, or now if there is none. Default: the current state.
+   */
+  since?: string | Date | undefined;
   /** Reports range deletions in `deletedRanges`. Without this option, each range deletion causes a `resync` event. */
   rangeDeletes?: boolean | undefined;
   /** Ends the feed. */
@@ -197,6 +200,8 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
   | {
       /** A commit changed the range. */
       kind: 'commit';
+      /** When the commit was made, by the cluster's clock. Undefined if the cluster was still at version 6. */
+      time?: Date | undefined;
       /** What the commit did to each key. */
       changes: readonly KvChange<T>[];
       /** Only with `rangeDeletes`, and if there are any. Apply them before `changes`. */
@@ -215,6 +220,8 @@ export type KvChangesEvent<T> = { versionstamp: string } & (
        * or moved to another group (`replaced`).
        */
       reason: 'windowPassed' | 'neverReached' | 'diverged' | 'rangeDeleted' | 'replaced';
+      /** Only if `since` is a `Date` and the retained changes begin later: the time from which the feed continues. */
+      retainedSince?: Date;
     }
 );
 

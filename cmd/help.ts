@@ -272,8 +272,9 @@ With keys, prints their entries immediately and again whenever one changes; rapi
 update. --output json and ndjson mark the entries that changed.
 
 With a range, prints only changes, one per line in commit order; changes with the same versionstamp belong to one
-commit. --since resumes an earlier watch, on any node. If the changes since then are no longer available, a "resync"
-line is printed: read the entries again. A range deletion is also a "resync" line, which names the deleted range.
+commit. --since starts at a past time, or resumes an earlier watch on any node. If the changes since then are no longer
+available, a "resync" line is printed: read the entries again. A range deletion is also a "resync" line, which names the
+deleted range. Each line has the time of its commit in a terminal, in JSON, and if --since is a time.
 
 If a node fails, the watch fails over to another endpoint. It ends on Ctrl-C, or if no node serves it for --timeout.
 
@@ -282,6 +283,7 @@ ${aboutKeys}
 Examples:
   kvorum kv watch users/ada
   kvorum kv watch --prefix users/ --output ndjson
+  kvorum kv watch --prefix users/ --since 2h
   kvorum kv watch --prefix users/ --since 00000000000000070000
   kvorum kv watch users/ada visits --output ndjson --endpoint node1.example:4513,node2.example:4513`;
 

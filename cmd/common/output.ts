@@ -85,9 +85,9 @@ export class Output {
   }
 
   /** Prints the changes or the resync event of a range watch. */
-  async printChanges(event: Parameters<typeof formatChanges>[0]): Promise<void> {
+  async printChanges(event: Parameters<typeof formatChanges>[0], hasTimes: boolean): Promise<void> {
     const { format } = this.#options;
-    await this.#io.writeOut(formatChanges(event, format, this.#decodeKey));
+    await this.#io.writeOut(formatChanges(event, format, this.#decodeKey, hasTimes));
   }
 
   /** Must be followed by `endList`. */

@@ -58,7 +58,10 @@ function readCommands(run: Run): readonly Command[] {
     .option('--prefix <prefix>', 'stream the changes under this prefix; "" for all keys')
     .option('--start <key>', 'first key of the range')
     .option('--end <key>', 'end of the range (exclusive)')
-    .option('--since <versionstamp>', 'resume a range watch after this versionstamp')
+    .option(
+      '--since <when>',
+      'start a range watch at a time, as in 14:00 or 2h, or after a versionstamp',
+    )
     .action(async (keys: string[], options: ChangesSelection, command: Command) => {
       const { signal, onInterrupt } = interruptible();
       const isRange = Object.keys(options).length > 0;

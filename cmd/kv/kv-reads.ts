@@ -4,17 +4,18 @@ import { limits } from '../../api/index.ts';
 import { keyToJson } from '../../api/tagged-json/index.ts';
 import type { ClusterClient, ListSelector, ReadAt, ReadOptions } from '../../client/core/index.ts';
 import type { Context } from '../common/context.ts';
+import { UsageError } from '../common/errors.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { parseInteger } from '../input/number.ts';
 import { valueOf } from '../input/parsed.ts';
+import { parsePastPoint } from '../input/past-point.ts';
 import { hexOf } from './change-display.ts';
 import { requireMeantRange } from './index-ranges.ts';
 import { parseKey } from './key-syntax.ts';
 import { encode, encodeRange } from './kv-context.ts';
 import { parseRange } from './range-syntax.ts';
 import type { RawRange } from './range-syntax.ts';
-import { parseVersionstamp } from './read-options.ts';
 import { keysNotFound } from './similar-keys.ts';
 
 /** The timeout is per page, because output through a slow pipe may take arbitrarily long. */
@@ -86,19 +87,21 @@ export async function kvChanges(
   { since: text, ...range }: ChangesSelection,
   signal: AbortSignal,
 ): Promise<ExitCode> {
-  const { client, output } = context;
-  const since = parseVersionstamp(text, '--since');
+  const { client, output, io } = context;
+  const start = text === undefined ? {} : parseSince(text, context);
+  // A script may read the columns by position.
+  const hasTimes = start.sinceMs !== undefined || io.stdoutIsTerminal;
   const request = encodeRange(parseRange(range));
-  let resumeAfter = since;
+  let resumeAfter = start.since;
   const printResumeHint = (): void => {
     if (resumeAfter !== undefined) output.note(`to resume: --since ${hexOf(resumeAfter)}`);
   };
   // Print on abort, because the process exits without waiting for an interrupted command.
   signal.addEventListener('abort', printResumeHint);
   try {
-    const options = { signal, rangeDeletes: true, ...(since !== undefined && { since }) };
+    const options = { signal, rangeDeletes: true, ...start };
     for await (const event of client.changes(request, options)) {
-      if (event.kind !== 'progress') await output.printChanges(event);
+      if (event.kind !== 'progress') await output.printChanges(event, hasTimes);
       resumeAfter = event.versionstamp ?? resumeAfter;
     }
   } catch (error) {
@@ -106,6 +109,18 @@ export async function kvChanges(
     throw error;
   }
   return exitCodes.interrupted;
+}
+
+function parseSince(
+  text: string,
+  { clock, io }: Context,
+): { since?: Uint8Array; sinceMs?: number } {
+  const now = clock.wall();
+  const warn = (doubt: string): void => io.writeError(`warning: --since ${doubt}\n`);
+  const point = valueOf('--since', parsePastPoint(text, now, warn));
+  if (point.kind === 'versionstamp') return { since: point.bytes };
+  if (point.time <= now) return { sinceMs: point.time };
+  throw new UsageError(`--since: "${text}" is in the future, at ${formatTime(point.time)}`);
 }
 
 /** The range options of `list` and `count`, with keys and limit unparsed. */

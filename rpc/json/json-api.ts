@@ -144,7 +144,7 @@ export class JsonApi {
       const head = { ...credentials, database };
       const access = database === undefined ? own : await this.#deps.access.authorize(head, 'http');
       const pace = <T>(steps: Steps<T>): Promise<T> => services.jsonSlicer.run(access, steps);
-      const toEvents = route.events?.(request, clock);
+      const toEvents = route.events?.(request, clock, query);
       const { path, bytes } = await pace(readMessage(route, query, request));
       const handler = services.handlers.get(path);
       invariant(handler?.kind === 'single', 'the method of a route takes one request');

@@ -52,6 +52,7 @@ type Definition<Query, Body, Request, Response, Result> = {
       readonly events: (
         head: HttpHead,
         clock: Clock,
+        query: Query,
       ) => (response: Response) => readonly Event<Result>[] | Failure;
     }
 >;

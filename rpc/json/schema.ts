@@ -40,6 +40,7 @@ export const schemas = {
           failedChecks: positions,
           failedAcknowledge: positions,
           outOfBounds: positions,
+          oldestMs: { type: 'integer', format: 'int64' },
         },
       },
     },

@@ -62,6 +62,28 @@ describe.each([
     expect(await next()).toMatchObject([[{ value: null }], [], { kind: 'commit' }]);
   });
 
+  test('a feed starts at a time, and its commits have theirs', async () => {
+    await kv.set(['a', 1], 1);
+    await pass(hour);
+    await kv.set(['a', 2], 2);
+    const firstSince = async (ms: number) => {
+      const feed = kv.changes({ prefix: ['a'] }, { since: new Date(ms) });
+      await feed.next();
+      await kv.set(['a', 3], 3);
+      for await (const event of feed) if (event.kind !== 'progress') return event;
+      return undefined;
+    };
+    expect([
+      await firstSince(-1),
+      await firstSince(start + 1),
+      await firstSince(8e15),
+    ]).toMatchObject([
+      { time: new Date(start), changes: [{ value: 1 }] },
+      { time: new Date(start + hour), changes: [{ value: 2 }] },
+      { changes: [{ value: 3 }] },
+    ]);
+  });
+
   test('delayed messages come at their millisecond, in order', async () => {
     const seen = listen();
     for (const days of [30, 2, 1]) await kv.enqueue(days, { delay: days * day });

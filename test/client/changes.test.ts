@@ -25,6 +25,9 @@ test('a change feed starts immediately, and invalid arguments throw synchronousl
   expect(() => changesOf(calls, { prefix: [] }, { since: 'yesterday' })).toThrow(
     'Invalid versionstamp',
   );
+  expect(() => changesOf(calls, { prefix: [] }, { since: new Date('never') })).toThrow(
+    'since is an invalid Date',
+  );
   expect(ranges).toHaveLength(1);
 });
 

@@ -116,9 +116,9 @@ export class FakeClient {
 
   async *changes(
     range: KeyRange,
-    { signal, since }: { signal: AbortSignal; since?: Uint8Array },
+    { signal, since, sinceMs }: { signal: AbortSignal; since?: Uint8Array; sinceMs?: number },
   ): AsyncGenerator<ChangesEvent, void, undefined> {
-    this.changeRequests.push({ ...range, since });
+    this.changeRequests.push({ ...range, since, sinceMs });
     yield* this.changeEvents;
     if (!signal.aborted) await once(signal, 'abort');
   }

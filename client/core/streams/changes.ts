@@ -110,6 +110,8 @@ export async function* followChanges(
   const { range, since, sinceMs, untilNow = false, rangeDeletes, timeoutMs, signal } = options;
   if (since !== undefined && sinceMs !== undefined)
     throw new TypeError('since and sinceMs exclude each other');
+  // The field is an unsigned integer, and no commit is older than 1970.
+  const startMs = sinceMs && Math.max(0, Math.ceil(sinceMs));
   let position = since;
   /** The newest position of the first node that served the feed. */
   let present: Uint8Array | undefined;
@@ -159,7 +161,7 @@ export async function* followChanges(
     {
       path: kvMethods.Changes.path,
       request: () => {
-        const start = position === undefined ? { sinceMs } : { since: position };
+        const start = position === undefined ? { sinceMs: startMs } : { since: position };
         return wire.ChangesRequest.encode({ ...range, ...start, untilNow, rangeDeletes }).finish();
       },
       timeoutMs,

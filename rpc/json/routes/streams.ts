@@ -2,6 +2,7 @@
 import { kvMethods, limits } from '../../../api/index.ts';
 import { selectorOfRange } from '../../../api/model/index.ts';
 import { hexOf } from '../../../base/byte-arrays.ts';
+import { formatTime } from '../../../base/format.ts';
 import type { Clock } from '../../../base/clock.ts';
 import * as wire from '../../../protos/gen/kv.ts';
 import type { HttpHead } from '../../http/http-port.ts';
@@ -19,6 +20,12 @@ const behind = new Failure(
   503,
   'TOO_STALE',
   'This node has not reached the Last-Event-ID; try another, or leave it out.',
+);
+
+const olderOwner = new Failure(
+  409,
+  'UPGRADE_REQUIRED',
+  'sinceMs needs a newer release than 0.6.0 in the group that owns the database; finish the upgrade.',
 );
 
 /** A browser's EventSource cannot send headers (RFC 6750 §2.3). */
@@ -142,25 +149,42 @@ export const streamRoutes = {
     verb: 'GET',
     path: 'changes',
     summary:
-      'Streams every commit that changes the range, in order, from a versionstamp or from now.',
+      'Streams every commit that changes the range, in order, from a versionstamp, from a time or from now.',
     method: kvMethods.Changes,
-    query: { ...selector, since: input.optional(input.versionstamp), ...tokenQuery },
+    query: {
+      ...selector,
+      since: input.optional(input.versionstamp),
+      sinceMs: input.optional(input.milliseconds(0)),
+      ...tokenQuery,
+    },
     rest: 'prefix',
     request: (query, _, head) => ({
       ...query,
       prefix: prefixOf(query),
       since: lastEventId(head) ?? query.since,
+      sinceMs: lastEventId(head) ? undefined : query.sinceMs,
       rangeDeletes: true,
     }),
     output: output.object({
       versionstamp: output.hex,
+      time: output.optional(output.time),
       deletedRanges: output.list(deletedRange),
       changes: output.list(change),
     }),
-    events: (_, clock) => {
+    events: (head, clock, { sinceMs }) => {
       const isStale = trackStaleness(clock);
+      let awaitsTime = sinceMs !== undefined && lastEventId(head) === undefined;
       return ({ commits, progress, resync }) => {
-        if (commits) return commits.commits.map((data) => ({ id: data.versionstamp, data }));
+        if (awaitsTime && resync?.oldestMs !== undefined) return tooEarly(resync.oldestMs);
+        // Behind a relay, a node of release 0.6.0 ignores the time and starts now.
+        if (awaitsTime && !progress?.retained) return olderOwner;
+        awaitsTime = false;
+        if (commits) {
+          return commits.commits.map(({ versionstamp, timeMs: time, deletedRanges, changes }) => ({
+            id: versionstamp,
+            data: { versionstamp, time, deletedRanges, changes },
+          }));
+        }
         if (progress)
           return isStale(progress.stalenessMs) ? cutOff : [{ id: progress.readVersionstamp }];
         const reason =
@@ -174,6 +198,11 @@ export const streamRoutes = {
     },
   }),
 };
+
+function tooEarly(oldestMs: number): Failure {
+  const message = `This node's changes begin at ${formatTime(oldestMs)}. Pass sinceMs=${oldestMs} or later, or try another node.`;
+  return new Failure(410, 'RESYNC', message, { oldestMs });
+}
 
 function lastEventId(head: HttpHead, id = positionOf(head)): Uint8Array | undefined {
   return id ? input.versionstamp.fromQuery?.([id], 'Last-Event-ID') : undefined;

@@ -10,6 +10,7 @@ const commits = {
   commits: [
     {
       versionstamp,
+      timeMs: 1000,
       changes: [
         { key: encodeKey(['a']), kind: 'set', value, expireAtMs: 5000 },
         { key: encodeKey(['b']), kind: 'expired', value: undefined, expireAtMs: undefined },
@@ -36,6 +37,7 @@ test('in ndjson, each change is one object', () => {
   expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     {
       versionstamp: '00000000000000070000',
+      time: '1970-01-01T00:00:01.000Z',
       kind: 'set',
       key: ['a'],
       expireAt: '1970-01-01T00:00:05.000Z',
@@ -62,6 +64,7 @@ test('a range deletion is a resync that names the range, before the changes of i
   expect(JSON.parse(first)).toEqual({
     resync: 'rangeDeleted',
     versionstamp: '00000000000000070000',
+    time: '1970-01-01T00:00:01.000Z',
     range: { prefix: ['a'] },
   });
   expect(second).toContain('"kind":"set"');

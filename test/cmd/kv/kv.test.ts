@@ -7,6 +7,7 @@ import type { Selection } from '../../../cmd/kv/kv-reads.ts';
 import { kvAtomic, kvDelete, kvDeleteRange, kvSet, kvSum } from '../../../cmd/kv/kv-writes.ts';
 import { Output } from '../../../cmd/common/output.ts';
 import { decodeKey, encodeKey, type KeyPart } from '../../../api/model/index.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { FakeClient } from '../fake-client.ts';
 import { FakeIo } from '../fake-io.ts';
 
@@ -26,6 +27,7 @@ function open(): { context: Context; client: FakeClient; io: FakeIo } {
       output,
       options,
       io,
+      clock: new ManualClock(),
       encodeKey,
       exactlyOnce: false,
       onSending: () => undefined,
@@ -118,10 +120,21 @@ describe('a range watch', () => {
     expect(io.stderr).toContain(`--since ${Buffer.from(versionstamp).toString('hex')}`);
   });
 
-  test('rejects a --since that is not a versionstamp', async () => {
-    const { signal } = new AbortController();
-    const wrong = kvChanges(open().context, { prefix: '', since: '7' }, signal);
-    await expect(wrong).rejects.toThrow('--since 7: must be a versionstamp');
+  test('shows times if it starts at a time', async () => {
+    const { context, client, io } = open();
+    client.changeEvents = [{ ...commits, commits: [{ ...commits.commits[0], timeMs: 5000 }] }];
+    await kvChanges(context, { prefix: 'a/', since: '2h' }, AbortSignal.abort());
+    expect(client.changeRequests).toMatchObject([{ sinceMs: context.clock.wall() - 7_200_000 }]);
+    expect(io.stdout).toMatch(/^1970-01-01T00:00:05.000Z {2}\w{20} {2}set /);
+  });
+
+  test.each([
+    ['7', 'is not a versionstamp, or a time'],
+    ['0', 'is not a versionstamp, or a time'],
+    ['2999-01-01T00:00Z', 'is in the future'],
+  ])('rejects --since %s', async (since, problem) => {
+    const wrong = kvChanges(open().context, { prefix: '', since }, AbortSignal.abort());
+    await expect(wrong).rejects.toThrow(problem);
   });
 });
 

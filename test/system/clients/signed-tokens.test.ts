@@ -178,6 +178,8 @@ test.each(['main', 'web'])(
       writer.watch([note]).getReader().read(),
       writer.watchList({ prefix })[Symbol.asyncIterator]().next(),
       writer.changes({ prefix }).next(),
+      writer.changes({ prefix }, { since: new Date(0) }).next(),
+      reader.changes({ prefix: ['users'] }, { since: new Date(0) }).next(),
       writer.increment(note, 0),
       writer.atomic().check({ key: note, versionstamp: null }).commit(),
       writer.transaction((tx) => tx.get(note)),
