@@ -6,14 +6,14 @@ import type { Keys, UndoReport } from '../../tools/undo/index.ts';
 export const examplesInLine = 3;
 
 const changeLabels = {
-  restored: ['comes back', 'came back'],
-  reverted: ['earlier value', 'earlier value'],
-  removed: ['is deleted', 'was deleted'],
+  restored: ['to restore', 'restored'],
+  reverted: ['to revert', 'reverted'],
+  removed: ['to delete', 'deleted'],
 } as const;
 
 const leftLabels = {
   writtenSince: 'written since',
-  tied: 'in a commit with a key that stays',
+  tied: 'committed with such a key',
   tooLarge: 'too large for one commit',
   refused: 'refused',
 } as const;
@@ -34,7 +34,7 @@ export function describeReport(report: UndoReport, place: string): string {
     alreadyUndone > 0 && `An earlier undo has taken back ${longCountOf(alreadyUndone, 'commit')}.`,
     expired > 0 && `Not brought back, because expired by now: ${longCountOf(expired, 'entry')}.`,
     left.tied.count + left.tooLarge.count > 0 &&
-      `--partial undoes ${longCountOf(left.tied.count + left.tooLarge.count, 'more key')}, apart from the other keys of their commits.`,
+      `--partial splits these commits, and undoes up to ${longCountOf(left.tied.count + left.tooLarge.count, 'more key')}.`,
   ].filter((note) => note !== false);
   return [
     [`${isWritten ? 'Undo' : 'Preview'} of ${longCountOf(commits, 'commit')} ${span}`],

@@ -242,6 +242,7 @@ export class UndoRecords implements Disposable {
     return Number(this.#prepared(query).run(...values).changes);
   }
 
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the query decides the type
   #all<Row>(query: string, ...values: readonly SQLInputValue[]): readonly Row[] {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the query names the fields
     return this.#prepared(query).all(...values) as Row[];

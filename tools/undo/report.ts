@@ -19,7 +19,7 @@ export type Keys = {
 /** `restored` entries were absent, `reverted` ones get an earlier value or expiry, and `removed` ones are deleted. */
 type Changes = Readonly<Record<'restored' | 'reverted' | 'removed', Keys>>;
 
-export type Summary = {
+type Summary = {
   /** Keys whose earlier entry would have expired by now. */
   readonly expired: number;
   /** Under the prefix, and elsewhere. */

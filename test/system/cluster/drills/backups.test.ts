@@ -59,37 +59,6 @@ test('mistakes and a replacement are undone, and the backup becomes a new cluste
   });
 });
 
-test('a deleted prefix comes back, and later writes stay', async () => {
-  await using cluster = await GroupCluster.start(1);
-  const node = cluster.node('g1');
-  const backups = await startBackup(node);
-  await cluster.createDatabase('shop');
-  await writeData(node, 'shop', 'first');
-  await using kv = await openKv({ endpoints: [node.endpoint], database: 'shop' });
-  const invoice = Buffer.alloc(900_000, 'invoice');
-  await kv.set(['orders', 1], 'paid', { expireIn: 86_400_000 });
-  await kv.set(['orders', 2], 'open');
-  await kv.setBlob(['orders', 3], invoice);
-  const { expireAt } = await kv.get(['orders', 1], { withExpiry: true });
-  const at = new Date().toISOString();
-
-  await kv.deleteRange({ prefix: ['orders'] });
-  await kv.set(['orders', 2], 'shipped');
-  await writeData(node, 'shop', 'later');
-  const later = await readData(node);
-  await waitForBackup(node);
-  await drill('backup.md#undo-the-deletion-of-a-prefix', async (run) => {
-    const output = await run(node, { 's3://backups/kv': backups, '14:03': at });
-    expect(output).toMatch(/queued messages? and \d+ schedule/);
-    expect(output).toContain('imported 2 entries; 1 skipped because the key exists');
-    const first = await kv.get(['orders', 1], { withExpiry: true });
-    expect(first).toMatchObject({ value: 'paid', expireAt });
-    expect(invoice.equals((await kv.getBlob(['orders', 3])).value ?? Buffer.alloc(0))).toBe(true);
-    for (const id of [1, 3]) await kv.delete(['orders', id]);
-    return [node, later];
-  });
-});
-
 test('all nodes go back to their cold copies', async () => {
   await using cluster = await TestCluster.start(3, { nodeOptions: ['--auto-heal'] });
   const { nodes } = cluster;

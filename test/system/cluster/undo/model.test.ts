@@ -28,6 +28,11 @@ afterEach(() => vi.restoreAllMocks());
 /** A blob's size names its content. */
 const contentOf = (bytes) => Buffer.alloc(bytes, `blob ${bytes}`);
 
+const unlessRefused = (writing) =>
+  writing.catch((error) => {
+    if (error.code !== 'UNIQUE_VIOLATION') throw error;
+  });
+
 /** Draws the commits of a shop. Orders have a unique email, and commits keep totals outside the prefix. */
 function shopOf(kv, random) {
   const below = (count) => Math.floor(random.next() * count);
@@ -47,10 +52,6 @@ function shopOf(kv, random) {
     () => kv.setBlob(order(), contentOf((below(8) === 0 ? 800_000 : 100) + (serial += 1))),
     (id = below(orderCount)) => kv.deleteRange({ start: order(id), end: order(id + below(8)) }),
   ];
-  const unlessRefused = (writing) =>
-    writing.catch((error) => {
-      if (error.code !== 'UNIQUE_VIOLATION') throw error;
-    });
   return {
     below,
     fill: async () => {
