@@ -17,6 +17,8 @@ import { TargetFullError } from './store-calls.ts';
 const pollMs = 1000;
 /** Between two listings, and at most between two attempts after a failure. */
 const checkMs = 300_000;
+/** Between two writes. A store charges for them, but a key may lose its right to write. */
+const writeMs = 3_600_000;
 /**
  * After a success, a shorter failure is not reported. A network file system may show a new backup a minute late, and the
  * leader of an idle cluster takes as long to notice an outage of the store.
@@ -47,7 +49,8 @@ export class TargetReachCheck {
   #isChecked = false;
   #problem = '';
   #isOnDataDisk: boolean | undefined;
-  #hasWritten = false;
+  /** Monotonic. */
+  #writeAt = 0;
   #failingSince: number | undefined;
   /** Monotonic. */
   #checkAt = 0;
@@ -109,10 +112,11 @@ export class TargetReachCheck {
     const fulls = await repository.list({ kind: 'full', from: fullIndex, countMax: 1 }, signal);
     if (fulls.length === 0)
       return `it does not see the leader's backups there, so the nodes do not share ${target}`;
-    // Only now, so that nothing is written below an empty mount point. Once is enough: a store charges for writes.
-    if (!this.#hasWritten)
-      await repository.probe({ name: `reach-${this.#deps.nodeId}`, removes: true }, signal);
-    this.#hasWritten = true;
+    // Only now, so that nothing is written below an empty mount point.
+    const { clock, nodeId } = this.#deps;
+    if (clock.monotonic() < this.#writeAt) return '';
+    await repository.probe({ name: `reach-${nodeId}`, removes: true }, signal);
+    this.#writeAt = clock.monotonic() + writeMs;
     return '';
   }
 

@@ -15,7 +15,7 @@ async function follow(prepare: (node: BackupNode) => void = () => undefined) {
   return node;
 }
 
-test('a follower writes once, and then lists every five minutes', async () => {
+test('a follower writes once an hour, and lists every five minutes', async () => {
   const node = await follow();
   expect(node.backup.targetReach).toMatchObject({ isChecked: true, problem: '' });
   await node.clock.advance(hourMs / 4);
@@ -48,6 +48,13 @@ test('after a success, only a failure that lasts is reported', async () => {
   expect(node.backup.targetReach?.problem).toBe('');
   await node.clock.advance(2 * minuteMs);
   expect(node.backup.targetReach?.problem).toContain('refused');
+});
+
+test('a key that loses its right to write is reported', async () => {
+  const node = await follow();
+  node.fault = 'probe';
+  await node.clock.advance(hourMs + 10 * minuteMs);
+  expect(node.backup.targetReach?.problem).toContain('access denied');
 });
 
 test('a result ends with its setting', async () => {
