@@ -193,6 +193,10 @@ function findOverrides(file: Variables, shell: Variables, envPath: string): read
   const inShell = [urlVariable, tokenVariable].filter(
     (name) => shell[name] !== undefined && shell[name] !== file[name],
   );
+  // This command may have used the variable too. It harms only if the program would then know fewer nodes.
+  const nodes = /#nodes=([^&]*)/.exec(file[urlVariable] ?? '')?.[1]?.split(',') ?? [];
+  const endpoints = shell['KVORUM_ENDPOINT']?.split(',') ?? nodes;
+  if (endpoints.length < nodes.length) inShell.push('KVORUM_ENDPOINT');
   return [
     ...inFile.map((name) => `${name} in ${envPath} wins over the new URL; remove that line`),
     ...inShell.map((name) => `${name} in this shell wins over ${envPath}; unset it first`),

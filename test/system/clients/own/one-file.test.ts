@@ -157,6 +157,10 @@ describe('connect', () => {
     expect(stderr).toMatch(
       /KVORUM_ENDPOINT in .*\.env wins.*\n.*DENO_KV_DEFAULT_PATH in this shell/,
     );
+    const oneNode = { ...admin, KVORUM_ENDPOINT: `https://${cluster.nodes[0].endpoint}` };
+    expect((await connect(app, 'warned', oneNode)).stderr).toContain(
+      'KVORUM_ENDPOINT in this shell',
+    );
   });
 
   test.each([
