@@ -4,6 +4,7 @@ import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
+import { toObject } from '../../base/realms.ts';
 import { typedWord } from '../../base/typed-word.ts';
 import { fileTokenLabels, idOfSharedToken } from '../../storage/index.ts';
 import { poll } from '../../tools/launcher/index.ts';
@@ -148,7 +149,9 @@ async function holdsBackup(
     ['backup', 'list', location, '--output=json', ...keys],
     variables,
   );
-  if (code === exitCodes.done) return !out.includes('"clusters":[]');
+  // A single backup has no list of clusters.
+  if (code === exitCodes.done)
+    return !isDeepStrictEqual(Reflect.get(toObject(JSON.parse(out)), 'clusters'), []);
   if (code === exitCodes.notFound) return false;
   throw setupError(`cannot read ${location}, so nothing was changed: ${messageOf(errors)}`);
 }
