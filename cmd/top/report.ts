@@ -131,5 +131,6 @@ function cellsOf({ prefix, database, operation, calls, entries, bytes, time }: R
 }
 
 function formatRate(rate: number): string {
+  if (rate > 0 && rate < 0.05) return '<0.1';
   return rate.toLocaleString('en-US', { maximumFractionDigits: rate < 10 ? 1 : 0 });
 }

@@ -80,6 +80,11 @@ test('the parts beyond the limit are summed, so that many ids do not hide their 
   expect(asked.at(-1)?.prefix).toEqual([encodeKey(['*']), new Uint8Array()]);
 });
 
+test('a small rate is not shown as none', async () => {
+  const { stdout } = await setUp([row('rare', 0.02)]).top();
+  expect(stdout).toMatch(/^rare\/ +shop +list +<0\.1 /m);
+});
+
 test('JSON has rates in the chosen order, and the nodes that are missing', async () => {
   const { top, failures } = setUp([row('users', 400), row('slow', 2, { timeUs: 900_000 })]);
   failures.set('n3:1', 'UPGRADE_REQUIRED');

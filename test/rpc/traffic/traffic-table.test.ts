@@ -5,14 +5,15 @@ import { TrafficTable } from '../../../rpc/traffic/traffic-table.ts';
 
 const call = { operation: 'get', durationMs: 2, isContinued: false };
 
+const nameOf = ({ scope, part }) =>
+  scope === RowScope.ROW_SCOPE_OTHER_PARTS
+    ? '*'
+    : decodeKey(Buffer.from(part, 'latin1')).parts.join();
+
 function tableUnder(...prefix: string[]) {
   const table = new TrafficTable(prefix.map((part) => encodeKey(part === '*' ? [] : [part])));
   const get = (key: (string | number)[], bytes = 10) =>
     table.add(0, call, [{ operation: 'get', key: encodeKey(key), entries: 1, bytes }]);
-  const nameOf = ({ scope, part }) =>
-    scope === RowScope.ROW_SCOPE_OTHER_PARTS
-      ? '*'
-      : decodeKey(Buffer.from(part, 'latin1')).parts.join();
   const callsByPart = () => Object.fromEntries(table.rows.map((row) => [nameOf(row), row.calls]));
   return { table, get, callsByPart };
 }
