@@ -2,18 +2,13 @@
 import { decodeRun, describeOutcome, describeWait, noRunTexts } from '../../api/index.ts';
 import type { NoRunReason, ScheduleRun } from '../../api/model/index.ts';
 import { valueToJson } from '../../api/tagged-json/index.ts';
-import { formatSeconds, formatShortTime, formatTime } from '../../base/format.ts';
+import { formatSeconds, formatShortTime, formatTime, shellWord } from '../../base/format.ts';
 import type { Schedule } from '../../protos/gen/queue.ts';
 import type { Context } from '../common/context.ts';
 import { CommandError, UsageError } from '../common/errors.ts';
 import { formatTable } from '../common/output.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { escapeControls } from '../kv/value-display.ts';
-
-const hints: Partial<Readonly<Record<NoRunReason, string>>> = {
-  overlap: 'to see that run, use kvorum queue peek with the --topic of the schedule',
-  heldBack: 'to let the copy run all its jobs, use kvorum queue release',
-};
 
 export async function listRuns(context: Context, name: string): Promise<ExitCode> {
   const { output, options } = context;
@@ -43,7 +38,7 @@ function rowOf(run: ScheduleRun): readonly string[] {
 }
 
 export async function runNow(context: Context, given: string): Promise<ExitCode> {
-  const { client, output, onSending } = context;
+  const { client, output, options, onSending } = context;
   const { name, topic } = await findSchedule(context, given);
   // Before the write, so that a failed read does not hide a queued run.
   const hasConsumer = await client.queues.hasConsumer(topic);
@@ -55,7 +50,7 @@ export async function runNow(context: Context, given: string): Promise<ExitCode>
     throw new CommandError(`the run was not started: ${noRunTexts[reason]}`, {
       exitCode: exitCodes.checkFailed,
       code: `NOT_RUN_${reason.replace(/[A-Z]/, '_$&').toUpperCase()}`,
-      hint: hints[reason],
+      hint: hintFor(reason, topic, options.database),
     });
   }
   const wait = describeWait(result.isBehind, hasConsumer);
@@ -65,6 +60,13 @@ export async function runNow(context: Context, given: string): Promise<ExitCode>
     hasConsumer,
   });
   return exitCodes.done;
+}
+
+function hintFor(reason: NoRunReason, topic: string, database?: string): string | undefined {
+  const db = database === undefined ? '' : ` --db ${shellWord(database)}`;
+  if (reason === 'heldBack') return `to let the copy run all its jobs: kvorum queue release${db}`;
+  const queue = topic === '' ? '' : ` --topic ${shellWord(topic)}`;
+  return reason === 'overlap' ? `to see that run: kvorum queue peek${queue}${db}` : undefined;
 }
 
 /** The schedule of a cron job has a hash in its name, and the job's own name as its value. */

@@ -63,8 +63,8 @@ test('a schedule is run now, refuses an overlap, and shows its runs', async () =
   await dialog.getByText('still none').waitFor();
   expect(await dialog.getByRole('row').allInnerTexts()).toEqual([
     expect.stringMatching(/duration/i),
-    expect.stringMatching(/^failed \(manual, attempt 2\).*\d m?s\s+still none$/s),
-    expect.stringMatching(/^failed \(manual, retried\).*\d m?s\s+<b>no mail server<\/b>$/s),
+    expect.stringMatching(/\d m?s\s+failed \(manual, attempt 2\)\s+still none\s*$/),
+    expect.stringMatching(/\d m?s\s+failed \(manual, retried\)\s+<b>no mail server<\/b>\s*$/),
   ]);
   await expectAccessible(page);
   await click('Close');

@@ -17,10 +17,6 @@ const tones: Readonly<Record<Run['outcome'], Tone>> = {
 };
 
 const columns: Column<Run>[] = [
-  {
-    header: 'Outcome',
-    render: ({ outcome, label }) => <Badge tone={tones[outcome]}>{label}</Badge>,
-  },
   { header: 'Tick', render: ({ tickMs }) => new Date(tickMs).toLocaleString() },
   {
     header: 'Started',
@@ -33,7 +29,15 @@ const columns: Column<Run>[] = [
     render: ({ startedMs, endedMs }) =>
       startedMs === undefined ? '–' : formatDuration(endedMs - startedMs),
   },
-  { header: 'Cause', render: ({ note }) => <span className="run-note">{note}</span> },
+  {
+    header: 'Outcome',
+    render: ({ outcome, label, note }) => (
+      <>
+        <Badge tone={tones[outcome]}>{label}</Badge>
+        <span className="run-note muted">{note}</span>
+      </>
+    ),
+  },
 ];
 
 export function LastRun({ runs }: Pick<Schedule, 'runs'>): ReactNode {
@@ -58,12 +62,14 @@ export function RunsDialog(props: { schedule: Schedule; onClose: () => void }): 
       )}
       {runs?.length === 0 && <EmptyState icon="queue" title="No run has ended yet" />}
       {runs !== null && runs.length > 0 && (
-        <Table
-          label="Runs"
-          columns={columns}
-          rows={runs}
-          rowKey={(run) => `${runs.indexOf(run)}`}
-        />
+        <div className="schedule-table">
+          <Table
+            label="Runs"
+            columns={columns}
+            rows={runs}
+            rowKey={(run) => `${runs.indexOf(run)}`}
+          />
+        </div>
       )}
     </Dialog>
   );

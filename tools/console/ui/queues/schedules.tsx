@@ -31,7 +31,14 @@ const columns: Column<Schedule>[] = [
     ),
   },
   { header: 'Time zone', render: ({ timeZone }) => timeZone },
-  { header: 'Queue', render: ({ topic }) => nameOf(topic) },
+  {
+    header: 'Queue',
+    render: ({ topic }) => (
+      <span className="schedule-queue truncate" title={topic}>
+        {nameOf(topic)}
+      </span>
+    ),
+  },
   {
     header: 'Value',
     render: ({ value }) => (
@@ -92,10 +99,9 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
           variant="ghost"
           icon="trash"
           disabled={isReadOnly}
+          aria-label="Delete"
           onClick={() => setDeleting(name)}
-        >
-          Delete
-        </Button>
+        />
       </>
     ),
   };
@@ -114,12 +120,14 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
                 <code>kv.schedule()</code> enqueues a message for each tick of a cron expression.
               </EmptyState>
             ) : (
-              <Table
-                label="Schedules"
-                columns={[...columns, lastRun, actions]}
-                rows={rows}
-                rowKey={({ name }) => name}
-              />
+              <div className="schedule-table">
+                <Table
+                  label="Schedules"
+                  columns={[...columns, lastRun, actions]}
+                  rows={rows}
+                  rowKey={({ name }) => name}
+                />
+              </div>
             )
           }
         </Loaded>
