@@ -634,6 +634,20 @@ export const simMutants: readonly SimMutant[] = [
     seedsMax: 40,
   },
   {
+    rule: 'changes: a feed skips the commits of the millisecond at which it starts',
+    file: 'storage/kv/changes/change-log',
+    find: `loggedMs < timeMs`,
+    replace: `loggedMs <= timeMs`,
+    seedsMax: 40,
+  },
+  {
+    rule: 'changes: a node claims the history that it has trimmed',
+    file: 'storage/kv/changes/change-log',
+    find: `this.#oldestMs = chunk.at;`,
+    replace: ``,
+    seedsMax: 40,
+  },
+  {
     rule: 'changes: a node loses changes made during a checkpoint',
     file: 'storage/kv/changes/change-log',
     find: `({ isSealed }) => !isSealed`,

@@ -155,6 +155,8 @@ function gap(oldest: number): Uint8Array {
   return encodeChanges({ kind: 'resync', reason: 'windowPassed', ...retained }, 0);
 }
 
+const old = () => new ScriptedChannel('old', [encodeProgress(asLogIndex(9), 0), 'silence']);
+
 describe('a feed of the past', () => {
   test('keeps its end across a failover, and resumes by versionstamp', async () => {
     const first = new ScriptedChannel('n1', [start(0, 9), failure('STOPPING')]);
@@ -187,7 +189,6 @@ describe('a feed of the past', () => {
   test.each([{ sinceMs: 3 }, { untilNow: true }])(
     'with %j passes over a node of release 0.6.0, and fails if there is no other',
     async (span) => {
-      const old = () => new ScriptedChannel('old', [encodeProgress(asLogIndex(9), 0), 'silence']);
       const current = new ScriptedChannel('new', [start(4, 9), 'silence']);
       const mixed = setUp([old(), current], undefined, span);
       const alone = setUp([old()], undefined, span);

@@ -91,7 +91,8 @@ const scenarios: Record<string, Scenario> = {
     await kv.delete([own, 1]);
     await kv.deleteRange({ prefix: [own] });
     for await (const event of feed) {
-      if (event.kind !== 'progress') yield event;
+      if (event.kind === 'commit') yield { ...event, time: event.time instanceof Date };
+      else if (event.kind === 'resync') yield event;
       if ('deletedRanges' in event) break;
     }
   },
