@@ -40,7 +40,8 @@ type Upload = {
   readonly key: KvKey;
   readonly source: KvBlobSource;
   readonly options: KvSetOptions & KvCallOptions;
-  readonly ticket: Ticket;
+  /** Absent if later calls on the key need not wait for the upload. */
+  readonly ticket?: Ticket;
 };
 
 /** A silent source gives way after this share of the timeout, just before the calls that wait for the upload would fail. */
@@ -74,7 +75,7 @@ export async function uploadBlob<Result>(
   try {
     const { signal } = end;
     const uploading = calls.client.blobs.upload(
-      watchSource(calls, pieces, ticket, end, timeoutMs),
+      ticket ? watchSource(calls, pieces, ticket, end, timeoutMs) : pieces,
       commitUploaded,
       { timeoutMs, signal },
     );

@@ -8,13 +8,14 @@ import {
   fitsEntries,
   isWhole,
   joinBlob,
+  planDeleteBlob,
   planSetBlob,
   readBlobEntries,
   streamBlob,
 } from './blob-entries.ts';
 import { fetchBlob, fetchBlobStream, uploadBlob } from './blob-streams.ts';
 import type { Calls } from './internal/calls.ts';
-import type { PlannedMutation } from './internal/commit.ts';
+import { emptyPlan, type CommitPlan, type PlannedMutation } from './internal/commit.ts';
 import { checkKey, encodeReadKey } from './internal/keys.ts';
 import { heldTicket, type Placed } from './order/held-keys.ts';
 import type {
@@ -22,6 +23,8 @@ import type {
   KvBlobStreamEntry,
   KvBytes,
   KvCallOptions,
+  KvCommitError,
+  KvCommitResult,
   KvEntryMaybe,
   KvKey,
   KvReadOptions,
@@ -62,6 +65,29 @@ export async function setBlob<Result>(
   const upload = (): Promise<Result> =>
     uploadBlob(calls, { key, source, options, ticket }, (mutations) => commit(mutations, placed));
   return await (held ? upload() : calls.endingTicket(ticket, upload));
+}
+
+/** Implements `Kv.moveBlob`. */
+export async function moveBlob(
+  calls: Calls,
+  params: { readonly from: KvKey; readonly to: KvKey; readonly options: KvCallOptions },
+  commit: (plan: CommitPlan) => Promise<KvCommitResult | KvCommitError>,
+): Promise<KvCommitResult | KvCommitError> {
+  const { options } = params;
+  checkKey(params.from);
+  checkKey(params.to);
+  const [from, key] = [[...params.from], [...params.to]];
+  const old = await getBlobStream(calls, from, { ...options, withExpiry: true });
+  if (old.versionstamp === null) return { ok: false };
+  const { expireAt: ms } = old;
+  const checks = [
+    { key: from, versionstamp: old.versionstamp },
+    { key, versionstamp: null },
+  ];
+  const expiry = ms ? [{ type: 'setExpiry', key, expiry: { kind: 'at', ms } } as const] : [];
+  return await uploadBlob(calls, { key, source: old.value, options }, (stored) =>
+    commit({ ...emptyPlan, checks, mutations: [...planDeleteBlob(from), ...stored, ...expiry] }),
+  );
 }
 
 /** Implements `Kv.getBlob`. */

@@ -2,7 +2,7 @@ import { formatVersionstamp } from '../api/model/index.ts';
 import { AtomicOperation, planDeleteRange, planIncrement, planSet } from './atomic-operation.ts';
 import type { Commit } from './atomic-operation.ts';
 import { planDeleteBlob } from './blob-entries.ts';
-import { getBlob, getBlobStream, keepErrors, setBlob } from './blobs.ts';
+import { getBlob, getBlobStream, keepErrors, moveBlob, setBlob } from './blobs.ts';
 import type { Calls } from './internal/calls.ts';
 import { changesOf } from './changes.ts';
 import { createIndex, listIndexes, withIndexes } from './indexes.ts';
@@ -295,6 +295,22 @@ export class Kv {
   async getBlobStream(key: KvKey, options?: KvReadOptions): Promise<KvBlobStreamEntry> {
     checkArguments('kv.getBlobStream', arguments, this.#scope);
     return await getBlobStream(this.#calls, key, options ?? {});
+  }
+
+  /**
+   * Gives a blob another key, and keeps its expiry. The bytes pass through the client, and then one commit deletes `from` and
+   * sets `to`. Returns `{ ok: false }` and changes nothing if `from` is absent or has changed meanwhile, or if `to` exists.
+   */
+  async moveBlob(
+    from: KvKey,
+    to: KvKey,
+    options: KvCallOptions = {},
+  ): Promise<KvCommitResult | KvCommitError> {
+    checkArguments('kv.moveBlob', arguments, this.#scope);
+    const calls = this.#calls;
+    return await moveBlob(calls, { from, to, options }, (plan) =>
+      this.#commit(plan, options, calls),
+    );
   }
 
   /** Like `delete`, and also removes the chunks of a small blob that an earlier release has stored as entries. */

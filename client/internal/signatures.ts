@@ -141,6 +141,7 @@ const signatures = {
   'kv.setBlob': own(null, null, { ...set, ...call }),
   'kv.getBlob': own(null, read),
   'kv.getBlobStream': own(null, read),
+  'kv.moveBlob': own(null, null, call),
   'kv.deleteBlob': own(null, call),
   'kv.watchList': own(selector, watchList),
   'kv.changes': own(selector, changes),

@@ -169,6 +169,7 @@ wrap<Omit<Kv, 'listenQueue' | 'advanceTime' | 'asUser' | 'renewToken'>>(Kv.proto
   setBlob: request,
   getBlob: request,
   getBlobStream: request,
+  moveBlob: request,
   deleteBlob: request,
   enqueue: request,
   schedule: request,

@@ -15,6 +15,7 @@ const adviceByMethod = /* @__PURE__ */ new Map([
   ['kv.transaction', passTx],
   ['atomic.commit', passTx],
   ['kv.setBlob', afterwards],
+  ['kv.moveBlob', afterwards],
   ['kv.deleteBlob', afterwards],
 ]);
 

@@ -25,8 +25,10 @@ const open = async () => await openKv({ endpoints: [node.endpoint], timeoutMs: 6
 
 /** Returns `result`, or else what the code prints. */
 async function run(kv, code: string, result = 'printed') {
-  const body = `let printed; const console = { log: (value) => { printed = value; } }; ${stripTypes(code)}`;
-  const source = encodeURIComponent(`export default async (kv) => {${body}; return ${result}}`);
+  const body = `let printed; const console = { log: (value) => { printed = value; } }; ${stripTypes(code.replaceAll(/^import .*/gm, ''))}`;
+  const source = encodeURIComponent(
+    `import { isDeepStrictEqual } from 'node:util'; export default async (kv) => {${body}; return ${result}}`,
+  );
   return await (await import(`data:text/javascript,${source}`)).default(kv);
 }
 
@@ -75,7 +77,11 @@ async function findFaults(code: string, shape: 'moved' | 'inPlace' = 'moved'): P
       model.set(id, { email, expireAt });
     }),
   );
-  for (const [at, file] of files.entries()) await kv.setBlob(['users', `file${at}`], file);
+  const fileExpiries = [];
+  for (const [at, file] of files.entries()) {
+    await kv.setBlob(['users', `file${at}`], file, { expireIn: 3_600_000 });
+    fileExpiries.push((await kv.get(['users', `file${at}`], { withExpiry: true })).expireAt);
+  }
 
   const faults = new Set<string>();
   const random = seededRandom(1);
@@ -126,8 +132,11 @@ async function findFaults(code: string, shape: 'moved' | 'inPlace' = 'moved'): P
       faults.add('the index lacks one');
   }
   for (const [at, file] of files.entries()) {
-    const { value } = await kv.getBlob(['users', `file${at}`]).catch(() => ({ value: null }));
+    const { value, expireAt } = await kv
+      .getBlob([home, `file${at}`], { withExpiry: true })
+      .catch(() => ({ value: null }));
     if (value === null || Buffer.compare(value, file) !== 0) faults.add('a file was lost');
+    else if (expireAt !== fileExpiries[at]) faults.add("a file's expiry changed");
   }
   const counts = await Promise.all([[], [index]].map((prefix) => kv.count({ prefix })));
   if (faults.size === 0 && !isDeepStrictEqual(counts, [model.size + files.length, model.size]))
@@ -144,8 +153,8 @@ function edited(code: string, old: string | RegExp, replacement: string): string
 const inPlace = (code: string): string =>
   edited(
     code,
-    /key\.length === 2 \? .*/,
-    "'mail' in user ? { key, value: { email: user.mail } } : undefined));",
+    /const newKey.*\nconst newValue.*/,
+    "const newKey = (key) => key, newValue = (user) => 'mail' in user ? { email: user.mail } : undefined;",
   );
 
 test('the script moves entries through rival writes and an interruption', async () => {
@@ -176,9 +185,23 @@ test('a plain get and set loses writes, expiries and files, and brings back dele
 
 test.each([
   [/.*tx\.setExpiry.*/, 'an expiry changed'],
-  [/.*return 'blobs'.*/, 'a file was lost'],
+  [/.*return 'file'.*/, 'a file was lost'],
 ])('the script needs its line %s', async (line, fault) => {
   expect(await findFaults(edited(script, line, ''))).toEqual([fault]);
+});
+
+test.each([
+  ['is replaced', (kv) => kv.setBlob(['users', 'file'], files[0]), 1],
+  ['is deleted', (kv) => kv.delete(['users', 'file']), 0],
+  ['loses its new key', (kv) => kv.set(['people', 'file'], 'taken'), 2],
+])('a file that %s during its move is not moved', async (_, compete, count) => {
+  await using kv = await open();
+  await kv.deleteRange({ prefix: [] });
+  await kv.setBlob(['users', 'file'], files[1]);
+  const moving = kv.moveBlob(['users', 'file'], ['people', 'file']);
+  await compete(kv);
+  expect(await moving).toMatchObject({ ok: false });
+  expect(await kv.count({ prefix: [] })).toBe(count);
 });
 
 test('the script stops at a new key that is taken, and keeps both entries', async () => {

@@ -104,6 +104,7 @@ test('each request has exactly one span', async () => {
     setBlob: () => kv.setBlob(key, new Uint8Array(1e6)),
     getBlob: () => kv.getBlob(key),
     getBlobStream: async () => await (await kv.getBlobStream(key)).value?.cancel(),
+    moveBlob: () => kv.moveBlob(key, [...key, 'moved']),
     deleteBlob: () => kv.deleteBlob(key),
     deleteRange: () => kv.deleteRange(range),
     enqueue: () => kv.enqueue('secret', { topic: 'idle' }),
