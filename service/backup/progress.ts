@@ -66,8 +66,11 @@ export function restorableOf({ shipped, full, gaps }: BackupProgress): BackupPoi
   return logEnd.index > (full?.index ?? 0) ? logEnd : full;
 }
 
-/** The log in the target ends at `after`, and cannot be continued. */
-export function withOpenGap(progress: BackupProgress, after: BackupPoint): BackupProgress {
+/** The target restores nothing after `end`, and its log cannot be continued. */
+export function withOpenGap(progress: BackupProgress, end: BackupPoint): BackupProgress {
+  // A full backup may be ahead of the log. The entries in between will never be shipped either.
+  const logEnd = progress.shipped ?? progress.gaps.find(({ until }) => !until)?.after ?? end;
+  const after = logEnd.index < end.index ? logEnd : end;
   const closed = progress.gaps.filter(({ until }) => until !== undefined);
   const gaps = [...closed, { after, until: undefined }].slice(-gapsMax);
   return { ...progress, shipped: undefined, gaps };
@@ -105,7 +108,7 @@ export function reconcile(
     const full = holdsFull(stored.fulls, progress.full) ? progress.full : newest;
     return { ...progress, shipped, segmentStart, full };
   }
-  return withOpenGap({ ...progress, full: newest }, newest ?? beginning);
+  return withOpenGap({ ...progress, shipped, full: newest }, newest ?? beginning);
 }
 
 export function holdsFull(fulls: readonly StoredObject[], full: BackupPoint | undefined): boolean {
