@@ -63,7 +63,7 @@ function parseAge(text: string | undefined): number | undefined {
 }
 
 /** Throws a `UsageError` that names `option`. */
-export function parseVersionstamp(
+function parseVersionstamp(
   text: string | undefined,
   option: string,
 ): Uint8Array | undefined {

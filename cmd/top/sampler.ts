@@ -12,7 +12,7 @@ import { exitCodes } from '../exit-codes.ts';
 /** An endpoint names the other groups, and their nodes name their read replicas. */
 const searchRoundsMax = 3;
 
-export type MissingNode = {
+type MissingNode = {
   readonly name: string;
   readonly address: string;
   readonly problem: string;

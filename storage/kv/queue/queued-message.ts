@@ -22,7 +22,7 @@ import type { RecordText } from '../model/record.ts';
 import type { Delivery } from './queue-keys.ts';
 
 /** The schedule whose record of runs gets the attempts of a message (N-12). */
-export type RunOrigin = { readonly schedule: string; readonly isManual: boolean };
+type RunOrigin = { readonly schedule: string; readonly isManual: boolean };
 
 export type QueuedMessage = Pick<
   Enqueue,

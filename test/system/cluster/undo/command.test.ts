@@ -26,16 +26,18 @@ async function nextTime() {
   return new Date(time).toISOString();
 }
 
+/** Returns the options for the span in which `write` ran. */
+const during = async (write) => {
+  const from = await nextTime();
+  await write();
+  return ['--from', from, '--to', await nextTime()];
+};
+
 /** A new database, in the second group. */
 async function openShop() {
   const database = `shop${(databaseCount += 1)}`;
   await cluster.createDatabase(database, 'g2');
   const kv = await openKv({ endpoints: [cluster.node('g2').endpoint], database });
-  const during = async (write) => {
-    const from = await nextTime();
-    await write();
-    return ['--from', from, '--to', await nextTime()];
-  };
   const undo = async (args, io = new FakeIo()) => {
     io.files.set('key', identity);
     return await kvorum(
@@ -50,7 +52,7 @@ async function openShop() {
         value,
       ]),
     );
-  return { database, kv, during, undo, read, [Symbol.asyncDispose]: async () => await kv.close() };
+  return { database, kv, undo, read, [Symbol.asyncDispose]: () => kv[Symbol.asyncDispose]() };
 }
 
 beforeAll(async () => {
@@ -89,7 +91,7 @@ describe('with an encrypted backup', () => {
 
   test('it shows a preview, asks, keeps later writes, and undoes itself', async () => {
     await using shop = await openShop();
-    const { kv, during, undo, read } = shop;
+    const { kv, undo, read } = shop;
     for (const id of [1, 2, 3, 4])
       await kv.atomic().set(['orders', id], 'paid').set(['by_user', id], id).commit();
     const span = await during(async () => {
@@ -145,7 +147,7 @@ describe('with an encrypted backup', () => {
 
   test('a shared counter keeps the commits, unless --partial is given', async () => {
     await using shop = await openShop();
-    const { kv, during, undo, read } = shop;
+    const { kv, undo, read } = shop;
     const remove = (id) => kv.atomic().delete(['orders', id]).increment(['count'], -1).commit();
     for (const id of [1, 2, 3]) await kv.set(['orders', id], id);
     const span = await during(async () => await Promise.all([remove(1), remove(2)]));
@@ -159,7 +161,7 @@ describe('with an encrypted backup', () => {
 
   test('a wrong expiry is undone, and what has expired by itself stays away', async () => {
     await using shop = await openShop();
-    const { kv, during, undo, read } = shop;
+    const { kv, undo, read } = shop;
     await kv.set(['orders', 1], 'paid');
     await kv.set(['orders', 2], 'cart', { expireIn: 2000 });
     await kv.set(['orders', 'clock'], 0, { expireIn: 2000 });
@@ -174,7 +176,7 @@ describe('with an encrypted backup', () => {
 
   test('a deleted range comes back key by key, with blobs of both layouts', async () => {
     await using shop = await openShop();
-    const { kv, during, undo } = shop;
+    const { kv, undo } = shop;
     await kv.createIndex('by_email', { on: ['orders'], fields: ['email'], unique: true });
     const [large, inline] = [Buffer.alloc(900_000, 'large'), Buffer.alloc(70_000, 'inline')];
     await Promise.all(
@@ -205,7 +207,7 @@ describe('with an encrypted backup', () => {
 
   test('a commit whose earlier values exceed one commit stays whole', async () => {
     await using shop = await openShop();
-    const { kv, during, undo, read } = shop;
+    const { kv, undo, read } = shop;
     const commit = kv.atomic();
     for (let id = 0; id < 20; id += 1) {
       await kv.set(['orders', id], 'x'.repeat(60_000));
@@ -240,7 +242,7 @@ describe('with an encrypted backup', () => {
   ])('it refuses a database that was %s', async (_, change) => {
     await using shop = await openShop();
     await shop.kv.set(['orders', 1], 'paid');
-    const span = await shop.during(async () => await shop.kv.delete(['orders', 1]));
+    const span = await during(async () => await shop.kv.delete(['orders', 1]));
     await change(shop);
     const { code, stderr } = await shop.undo([...span, '--yes']);
     expect([code, stderr]).toEqual([1, expect.stringContaining('was replaced, moved or created')]);
@@ -248,7 +250,7 @@ describe('with an encrypted backup', () => {
 
   test('it refuses a backup that begins too late, ends too early, has a gap, or is no log', async () => {
     await using shop = await openShop();
-    const { database, kv, during, undo } = shop;
+    const { database, kv, undo } = shop;
     const early = await undo(['--from', '1d', '--to', 'now', '--yes']);
     expect(early).toMatchObject({
       code: 3,
@@ -269,7 +271,7 @@ describe('with an encrypted backup', () => {
     const segments = readdirSync(copy, { recursive: true }).filter(
       (name) => name.includes(clusterId) && name.includes('.kvlog'),
     );
-    rmSync(join(copy, segments.toSorted().at(-2)));
+    rmSync(join(copy, segments.toSorted((a, b) => a.localeCompare(b)).at(-2)));
     expect((await undo([...span, '--yes', '--source', copy])).code).toBe(6);
     await kvorum(['backup', 'save', copy, '--no-encrypt']);
     const gap = await undo([...span, '--yes', '--source', copy]);

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { openKv } from '../../../../client/index.ts';
 import { program } from '../../../support/cluster/cluster-process.ts';
-import { runKvorum } from '../../../support/cluster/command.ts';
 import { readData } from '../../../support/cluster/drill-data.ts';
 import { startBackup } from '../../../support/cluster/drill-steps.ts';
 import { drill } from '../../../support/cluster/drill.ts';
@@ -79,8 +78,12 @@ async function followGuide(count) {
   return readFileSync(peaks, 'utf8').trim().split(' ').map(Number);
 }
 
-test('the printed commands bring 7,000 of a million entries back, in the memory of a tenth', async () => {
+test('the printed commands bring 7,000 of a million entries back, in the memory of a tenth', async ({
+  annotate,
+}) => {
   const [small, large] = [await followGuide(100_000), await followGuide(1_000_000)];
-  console.log('peak KiB of history and undo:', small, large);
+  await annotate(
+    `peak KiB of history and undo: ${small.join(' and ')}, then ${large.join(' and ')}`,
+  );
   for (const [at, peak] of large.entries()) expect(peak).toBeLessThan(1.5 * small[at]);
 }, 900_000);

@@ -9,5 +9,6 @@ const sample = () => {
 setInterval(sample, 20).unref();
 process.on('exit', () => {
   sample();
+  // oxlint-disable-next-line node/no-process-env -- a preloaded module has no arguments
   appendFileSync(process.env.PEAKS, `${peak} `);
 });
