@@ -9,3 +9,10 @@ export function useSession(): SessionInfo {
   if (session === undefined) throw new Error('pages are rendered only within a session');
   return session;
 }
+
+/** Names the database that a request with this `db` reaches. */
+export function useDatabaseLabel(db: string | undefined): string {
+  const { database, target, capabilities } = useSession();
+  const isTokensOwn = target.kind === 'cluster' && !capabilities.catalog;
+  return db ?? database ?? (isTokensOwn ? 'that of the token' : 'default');
+}

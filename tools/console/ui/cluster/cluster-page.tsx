@@ -4,7 +4,6 @@ import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
 import { useEventStream, withQuery } from '../api/index.ts';
-import type { ApiError } from '../api/index.ts';
 import {
   Badge,
   Button,
@@ -90,8 +89,7 @@ export function ClusterPage(): ReactNode {
         {controls && !error && <ClusterControls controls={controls} leader={leader} />}
       </PageHeader>
       {groups}
-      {/* The frame reports a stopped console. */}
-      {error && error.status !== 0 && <Notice tone="warning">{error.message}</Notice>}
+      {error && <Notice tone="warning">{error.message}</Notice>}
       <div className={error ? 'stack is-stale' : 'stack'}>
         <div className={regionCount > regionsBesideEventsMax ? 'overview is-wide' : 'overview'}>
           <Replication
@@ -232,7 +230,7 @@ type LiveCluster = {
   /** Oldest first. */
   samples: readonly Sample[];
   /** Why the snapshot is missing or no longer updated. */
-  error: ApiError | undefined;
+  error: Error | undefined;
 };
 
 function useCluster(group: string | undefined): LiveCluster {

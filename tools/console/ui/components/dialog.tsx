@@ -1,29 +1,55 @@
-import { useMutation } from '@tanstack/react-query';
-import { useId, useLayoutEffect, useRef, useState } from 'react';
-import type { ReactNode } from 'react';
+/**
+ * The one dialog. `FormDialog` and `ConfirmDialog` are its two common shapes, and `useOpenDialog` opens any of them.
+ *
+ *   <Dialog title="Import" db={db} error={start.error} outcome={<Progress … />} isBusy={isRunning}
+ *           loss={isRunning ? 'The import stops.' : undefined} onSubmit={…} onClose={onClose}
+ *           footer={<><CloseButton>Close</CloseButton><Button type="submit" …>Import</Button></>}>
+ *
+ * - Only the children scroll. `error` and `outcome` stay in view, above the footer.
+ * - While `loss` is set, Escape, Back, Reload and `CloseButton` ask first. A click on the backdrop does nothing.
+ * - A double click or a second Enter submits once.
+ */
+import { createContext, use, useId, useLayoutEffect, useRef, useState } from 'react';
+import type { MouseEvent, ReactNode } from 'react';
+import { ApiError } from '../api/client.ts';
+import { useDatabaseLabel } from '../api/session.ts';
 import { Button } from './button.tsx';
-import { Field } from './field.tsx';
-import { useLeaveGuard } from './leave-guard.ts';
+import { mayLose, useLeaveGuard } from './leave-guard.ts';
+import { focusableWhileScrolling } from './scrolling.ts';
 import { Notice } from './states.tsx';
 
-type DialogProps = {
+export type DialogProps = {
   title: string;
+  /** The database to name. `db={undefined}` names that of a request without `db`; omit it if there is none. */
+  db?: string | undefined;
   wide?: boolean;
-  /** Whether to ask before the browser leaves the page. `edited`: once a field has changed. */
-  guarded?: boolean | 'edited';
-  /** Called on Escape. */
+  /** What closing would lose now, as a sentence. */
+  loss?: string | undefined;
+  /** Superseded by `loss`. */
+  guarded?: boolean;
+  error?: Error | null | undefined;
+  /** The progress or the result. */
+  outcome?: ReactNode;
+  /** Ignores a submit. */
+  isBusy?: boolean;
   onClose: () => void;
-  /** Called on Enter in a field, and by a button of the type `submit`. */
-  onSubmit?: () => void;
+  /** Called on Enter in a field, and by a button of the type `submit`. Not called again until its promise settles. */
+  onSubmit?: () => unknown;
+  /** Called when the user changes a field. */
+  onEdit?: () => void;
   footer: ReactNode;
   children: ReactNode;
 };
 
+const LeaveContext = createContext<(() => void) | undefined>(undefined);
+
 /** A modal form, open while it is mounted. The browser keeps the focus inside, and gives it back afterwards. */
 export function Dialog(props: DialogProps): ReactNode {
-  const { title, wide = false, guarded = false, onClose, onSubmit, footer, children } = props;
-  const [isEdited, setIsEdited] = useState(false);
-  useLeaveGuard(guarded === 'edited' ? isEdited : guarded, onClose);
+  const { title, wide = false, error, outcome, onClose, onEdit, footer, children } = props;
+  const loss = props.loss ?? (props.guarded === true ? 'Your changes are not saved.' : undefined);
+  const [database] = useState(useDatabaseLabel(props.db));
+  const submit = useSingleSubmit(props);
+  useLeaveGuard(loss, onClose);
   const id = useId();
   const ref = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
@@ -31,82 +57,87 @@ export function Dialog(props: DialogProps): ReactNode {
     dialog?.showModal();
     return () => dialog?.close();
   }, []);
+  const leave = (): void => {
+    if (mayLose(loss)) onClose();
+    else if (ref.current?.open === false) ref.current.showModal();
+  };
   return (
     <dialog
       ref={ref}
       className={wide ? 'dialog dialog-wide' : 'dialog'}
       aria-labelledby={id}
-      // React passes this event up from a dialog within this one.
-      onClose={(event) => event.target === ref.current && onClose()}
+      // These two events also come up from a dialog or a file input within this one.
+      onCancel={(event) => {
+        if (event.target !== ref.current || !event.cancelable) return;
+        event.preventDefault();
+        leave();
+      }}
+      // A browser closes the dialog at the second Escape in a row, whatever the page says.
+      onClose={(event) => event.target === ref.current && leave()}
     >
       <form
-        onChange={() => setIsEdited(true)}
+        onChange={onEdit}
         onSubmit={(event) => {
           event.preventDefault();
           event.stopPropagation();
-          onSubmit?.();
+          submit();
         }}
       >
-        <h2 id={id} className="dialog-title">
-          {title}
-        </h2>
-        <div className="dialog-body stack">{children}</div>
-        <div className="dialog-footer row">{footer}</div>
+        <div className="dialog-header">
+          <h2 id={id}>{title}</h2>
+          {'db' in props && (
+            <p className="muted">
+              Database: <strong>{database}</strong>
+            </p>
+          )}
+        </div>
+        <div ref={focusableWhileScrolling} className="dialog-body stack">
+          {children}
+        </div>
+        <div ref={focusableWhileScrolling} className="dialog-outcome stack">
+          {error && <Failure error={error} />}
+          {outcome}
+        </div>
+        <div className="dialog-footer row" onClickCapture={ignoreRepeatedClick}>
+          <LeaveContext value={leave}>{footer}</LeaveContext>
+        </div>
       </form>
     </dialog>
   );
 }
 
-type ConfirmProps = {
-  title: string;
-  /** The button's text, such as "Delete 12 keys". */
-  action: string;
-  danger?: boolean;
-  /** Text that the user must type first, for what cannot be undone. */
-  typeToConfirm?: string;
-  /** The dialog closes when this succeeds, and shows the error when it fails. */
-  onConfirm: () => Promise<unknown>;
-  onClose: () => void;
-  children: ReactNode;
-};
+/** For a footer. Asks first, as Escape does. */
+export function CloseButton({ children }: { children: ReactNode }): ReactNode {
+  return <Button onClick={use(LeaveContext)}>{children}</Button>;
+}
 
-export function ConfirmDialog(props: ConfirmProps): ReactNode {
-  const { title, action, danger = false, typeToConfirm, onConfirm, onClose, children } = props;
-  const [typed, setTyped] = useState('');
-  const confirm = useMutation({ mutationFn: () => onConfirm() });
-  return (
-    <Dialog
-      title={title}
-      onClose={onClose}
-      onSubmit={() => confirm.mutate(undefined, { onSuccess: () => onClose() })}
-      footer={
-        <>
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            type="submit"
-            variant={danger ? 'danger' : 'primary'}
-            busy={confirm.isPending}
-            disabled={typed !== (typeToConfirm ?? '')}
-          >
-            {action}
-          </Button>
-        </>
-      }
-    >
-      {children}
-      {typeToConfirm !== undefined && (
-        <Field label={`Type ${typeToConfirm} to confirm`} mono>
-          {(control) => (
-            <input
-              {...control}
-              autoComplete="off"
-              value={typed}
-              onChange={(event) => setTyped(event.target.value)}
-            />
-          )}
-        </Field>
-      )}
-      {confirm.error && <Notice tone="danger">{confirm.error.message}</Notice>}
-    </Dialog>
+function Failure({ error }: { error: Error }): ReactNode {
+  return error instanceof ApiError && error.code === 'OUTCOME_UNKNOWN' ? (
+    <Notice tone="warning" title="Outcome unknown">
+      {error.message}
+    </Notice>
+  ) : (
+    <Notice tone="danger">{error.message}</Notice>
   );
+}
+
+/** `isBusy` comes only with the next render, which a second click can precede. */
+function useSingleSubmit({ isBusy = false, onSubmit }: DialogProps): () => void {
+  const isSubmitting = useRef(false);
+  return () => {
+    if (isBusy || isSubmitting.current) return;
+    const submitted = onSubmit?.();
+    isSubmitting.current = true;
+    // The caller shows a failure, as `error`.
+    void Promise.allSettled([submitted]).then(() =>
+      setTimeout(() => (isSubmitting.current = false)),
+    );
+  };
+}
+
+/** After a quick response, the second click of a double click would hit the next dialog's button, such as Done. */
+function ignoreRepeatedClick(event: MouseEvent): void {
+  if (event.detail < 2) return;
+  event.preventDefault();
+  event.stopPropagation();
 }

@@ -18,6 +18,11 @@ type FieldProps = {
   children: (control: ControlProps) => ReactNode;
 };
 
+/** In a long form, the field may be far from the button that was pressed. */
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
+}
+
 export function Field({ label, hint, error, mono = false, children }: FieldProps): ReactNode {
   const id = useId();
   const noteId = `${id}-note`;
@@ -33,7 +38,7 @@ export function Field({ label, hint, error, mono = false, children }: FieldProps
       {error === undefined ? (
         hint !== undefined && <p id={noteId}>{hint}</p>
       ) : (
-        <p id={noteId} className="field-error" role="alert">
+        <p key={error} ref={reveal} id={noteId} className="field-error" role="alert">
           {error}
         </p>
       )}

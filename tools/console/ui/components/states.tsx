@@ -47,6 +47,7 @@ const failed: Problem = { icon: 'alert', tone: 'danger', title: 'The request fai
 
 const problems: Readonly<Record<string, Problem>> = {
   CONSOLE_STOPPED: stopped,
+  OVERDUE: { icon: 'unlink', tone: 'warning', title: 'No response' },
   UNAUTHENTICATED: refused,
   PERMISSION_DENIED: refused,
   UNREACHABLE: unreachable,
@@ -56,6 +57,10 @@ const problems: Readonly<Record<string, Problem>> = {
 
 function describe(error: Error): Problem {
   return (error instanceof ApiError ? problems[error.code] : undefined) ?? failed;
+}
+
+export function titleOf(error: Error): string {
+  return describe(error).title;
 }
 
 export function ErrorState({ error, onRetry }: { error: Error; onRetry?: () => void }): ReactNode {
@@ -77,7 +82,7 @@ export function ErrorState({ error, onRetry }: { error: Error; onRetry?: () => v
 
 type LoadedProps<Data> = { query: UseQueryResult<Data>; children: (data: Data) => ReactNode };
 
-/** Shows a query's data, or why there is none. Data whose refresh failed stays, marked as old. */
+/** Superseded by `Show`. */
 export function Loaded<Data>({ query, children }: LoadedProps<Data>): ReactNode {
   const { data, error } = query;
   if (data === undefined) {

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { focusableWhileScrolling } from './scrolling.ts';
 
 export type Column<Row> = {
   header: string;
@@ -48,14 +49,4 @@ export function Table<Row>(props: TableProps<Row>): ReactNode {
       </table>
     </div>
   );
-}
-
-/** The keyboard can scroll only what has the focus, but a table that fits should not be a tab stop. */
-function focusableWhileScrolling(element: HTMLDivElement): () => void {
-  const observer = new ResizeObserver(() => {
-    if (element.scrollWidth > element.clientWidth) element.tabIndex = 0;
-    else element.removeAttribute('tabindex');
-  });
-  for (const observed of [element, ...element.children]) observer.observe(observed);
-  return () => observer.disconnect();
 }

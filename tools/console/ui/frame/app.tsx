@@ -1,18 +1,22 @@
 /** Decides between the login and the pages. */
-import { QueryClient, QueryClientProvider, useQuery } from '@tanstack/react-query';
+import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { ReactNode } from 'react';
 import type { SessionInfo } from '../../server/session/types.ts';
-import { api } from '../api/index.ts';
+import { api, hasData, useReading } from '../api/index.ts';
+import { ConsoleErrorContext } from '../api/reading.ts';
 import { onSessionKeyChange, sessionKey } from '../api/session-key.ts';
 import { SessionContext } from '../api/session.ts';
-import { Loaded, Loading, Toasts } from '../components/index.ts';
+import { DialogHost } from '../components/dialog-host.tsx';
+import { Loading, Show, Toasts } from '../components/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { Frame } from './frame.tsx';
 import { Login, useLogin } from './login.tsx';
 
 /** How soon a page notices that the console has stopped or is back. */
 const heartbeatMs = 2000;
+/** A heartbeat may wait for one of the browser's six connections, which slow requests hold. */
+const heartbeatPatienceMs = 6000;
 
 export function App(): ReactNode {
   const key = useSyncExternalStore(onSessionKeyChange, sessionKey);
@@ -50,27 +54,32 @@ function createQueryClient(): QueryClient {
 }
 
 function SignedIn({ client }: { client: QueryClient }): ReactNode {
-  const session = useQuery({
+  const session = useReading({
     queryKey: ['session'],
     queryFn: async () => await api.get<SessionInfo>('/session'),
     refetchInterval: heartbeatMs,
+    patienceMs: heartbeatPatienceMs,
   });
-  const isStopped = session.isError;
+  const isStopped = session.state === 'old';
   // Loads again what failed while the console did not respond.
   useEffect(() => {
     if (isStopped) return;
     void client.refetchQueries({ type: 'active', predicate: ({ state }) => state.error !== null });
   }, [client, isStopped]);
-  if (session.data === undefined) {
+  if (!hasData(session)) {
     return (
       <main className="centered">
-        <Loaded query={session}>{() => null}</Loaded>
+        <Show reading={session}>{() => null}</Show>
       </main>
     );
   }
   return (
     <SessionContext value={session.data}>
-      <Frame isStopped={isStopped} />
+      <ConsoleErrorContext value={isStopped ? session.error : undefined}>
+        <DialogHost>
+          <Frame outage={isStopped ? session : undefined} />
+        </DialogHost>
+      </ConsoleErrorContext>
     </SessionContext>
   );
 }

@@ -2,16 +2,20 @@
 import { useEffect, useRef } from 'react';
 import type { ReactNode } from 'react';
 import { Link, Redirect, useLocation, useSearchParams } from 'wouter';
-import { api, useSession, withQuery } from '../api/index.ts';
+import { api, ApiError, useSession, withQuery } from '../api/index.ts';
 import { setSessionKey } from '../api/session-key.ts';
 import { Button, EmptyState, Icon, Notice, PageHeader, toast } from '../components/index.ts';
+import { AsOf } from '../components/show.tsx';
 import { pages } from '../pages.ts';
 import type { Page } from '../pages.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { Logo } from './logo.tsx';
 import { ThemeSwitch } from './theme.tsx';
 
-export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
+/** `atMs` is the time of the console's last response. */
+type Outage = { readonly error: Error; readonly atMs: number };
+
+export function Frame({ outage }: { outage: Outage | undefined }): ReactNode {
   const { capabilities } = useSession();
   const [path] = useLocation();
   const offered = pages.filter(({ needs }) => needs === undefined || capabilities[needs]);
@@ -32,11 +36,7 @@ export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
     <div className="frame">
       <Sidebar offered={offered} current={page} />
       <main id="content" ref={main} className="stack" tabIndex={-1}>
-        {isStopped && (
-          <Notice tone="warning" title="Console stopped">
-            What you see is out of date. Start the console again, and open the link that it prints.
-          </Notice>
-        )}
+        {outage && <OutageNotice {...outage} />}
         <ErrorBoundary key={place}>
           {path === '/' && offered[0] ? (
             <Redirect to={offered[0].path + location.search} replace />
@@ -48,6 +48,16 @@ export function Frame({ isStopped }: { isStopped: boolean }): ReactNode {
         </ErrorBoundary>
       </main>
     </div>
+  );
+}
+
+function OutageNotice({ error, atMs }: Outage): ReactNode {
+  const isSilent = error instanceof ApiError && error.code === 'OVERDUE';
+  return (
+    <Notice tone="warning" title={isSilent ? 'The console does not respond' : 'Console stopped'}>
+      <AsOf atMs={atMs} />{' '}
+      {!isSilent && 'Start the console again, and open the link that it prints.'}
+    </Notice>
   );
 }
 
