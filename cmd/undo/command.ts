@@ -1,5 +1,5 @@
 /** Declares `kvorum undo`. It loads its action when it runs. */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import type { RunBackup } from '../backup/context.ts';
 import { identityOption } from '../backup/key-options.ts';
 import { choiceOption } from '../common/choice-option.ts';
@@ -13,16 +13,20 @@ repeat it. --verbose lists more keys.
 Examples:
   kvorum kv history --prefix orders/
   kvorum undo --prefix orders/ --from 14:03 --to 14:05 --only deletes
-  kvorum undo --prefix users/ --from 20m --to 15m --dry-run`;
+  kvorum undo --prefix users/ --from 20m --to 15m --dry-run
+  kvorum undo --key settings --from 5m --to now`;
 
 export function undoCommand(run: RunBackup): Command {
   return new Command('undo')
     .description('take back the commits of a span of time, and keep every later write')
-    .requiredOption('--prefix <prefix>', 'undo the commits that changed a key under this prefix')
+    .option('--prefix <prefix>', 'undo the commits that changed a key under this prefix')
+    .addOption(
+      new Option('--key <key>', 'undo the commits that changed this key').conflicts('prefix'),
+    )
     .requiredOption('--from <time>', 'the start of the span: 14:03, "10m ago", 2030-01-31T14:03Z')
     .requiredOption('--to <time>', 'the end of the span, exclusive; or now')
     .addOption(
-      choiceOption('--only <kind>', 'only commits that deleted, or set, a key under the prefix', [
+      choiceOption('--only <kind>', 'only commits that deleted, or set, such a key', [
         'deletes',
         'sets',
       ]),

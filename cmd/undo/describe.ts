@@ -21,8 +21,8 @@ const leftLabels = {
 /** `place` completes "a key …", as in "under orders/". */
 export function describeReport(report: UndoReport, place: string): string {
   const { commits, database, from, to, isWritten, alreadyUndone, expired, left } = report;
-  const span = `${place} in the database ${database}, from ${from} to ${to}`;
-  if (commits === 0) return `No commit matches ${span}.`;
+  const span = `to keys ${place} in the database ${database}, from ${from} to ${to}`;
+  if (commits === 0) return `No commit ${span} matches.`;
   const changesOf = (changes: UndoReport['inside']): readonly string[] =>
     (['restored', 'reverted', 'removed'] as const).flatMap((kind) =>
       linesOf(changeLabels[kind][isWritten ? 1 : 0], changes[kind]),

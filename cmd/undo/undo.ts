@@ -10,6 +10,7 @@ import { defaultDatabaseName } from '../../storage/index.ts';
 import {
   countLeft,
   LiveDatabase,
+  rangeOfKey,
   Recorder,
   summarize,
   undoAll,
@@ -32,13 +33,13 @@ import { ProgressLine } from '../common/progress-line.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
 import { parsePastPoint } from '../input/past-point.ts';
-import { parsePrefix } from '../kv/key-syntax.ts';
-import { describeRange } from '../kv/range-syntax.ts';
+import { formatKey, parseKey, parsePrefix } from '../kv/key-syntax.ts';
 import { describeReport, examplesInLine } from './describe.ts';
 import { awaitBackup, findLogSince, type ShippedBackup } from './source.ts';
 
 export type RawUndoOptions = {
-  readonly prefix: string;
+  readonly prefix?: string;
+  readonly key?: string;
   readonly from: string;
   readonly to: string;
   readonly only?: 'deletes' | 'sets';
@@ -65,8 +66,8 @@ type Job = {
 
 export async function undo(context: BackupContext, raw: RawUndoOptions): Promise<ExitCode> {
   const { client, io } = context;
-  const prefix = parsePrefix(raw.prefix);
-  const selection = readSelection(context, raw, encodeKey(prefix));
+  const { range, place } = readPlace(raw);
+  const selection = readSelection(context, raw, range);
   // The replay may take long, so a missing confirmation is reported first.
   if (raw.yes !== true && raw.dryRun !== true && !io.stdinIsTerminal)
     await requireConfirmation(io, { preview: '', effect: 'changes entries' });
@@ -78,7 +79,7 @@ export async function undo(context: BackupContext, raw: RawUndoOptions): Promise
   const backup = await awaitBackup(context, group);
   return await inTemporaryDirectory(async (directory) => {
     using records = new UndoRecords(join(directory, 'undo.sqlite'));
-    const job = { raw, selection, place: describeRange({ prefix }), databaseId: id, records };
+    const job = { raw, selection, place, databaseId: id, records };
     try {
       const path = join(directory, 'state');
       const position = await replayBackup(context, job, { backup, identities, path });
@@ -90,17 +91,34 @@ export async function undo(context: BackupContext, raw: RawUndoOptions): Promise
   });
 }
 
-function readSelection(context: BackupContext, raw: RawUndoOptions, prefix: Uint8Array): Selection {
+function readPlace({ prefix, key }: RawUndoOptions): Pick<Selection, 'range'> & Pick<Job, 'place'> {
+  if (key !== undefined) {
+    const parts = parseKey(key);
+    return { range: rangeOfKey(encodeKey(parts)), place: `named ${formatKey(parts)}` };
+  }
+  if (prefix === undefined) throw new UsageError('say what to undo, with --prefix or --key');
+  const parts = parsePrefix(prefix);
+  const bound = (byte: number): Uint8Array => Uint8Array.of(...encodeKey(parts), byte);
+  return {
+    range: { start: bound(0), end: bound(0xff) },
+    place: parts.length === 0 ? 'anywhere' : `under ${formatKey(parts)}/`,
+  };
+}
+
+function readSelection(
+  context: BackupContext,
+  raw: RawUndoOptions,
+  range: Selection['range'],
+): Selection {
   const now = context.clock.wall();
   const [fromMs, toMs] = [readTime('--from', raw.from), readTime('--to', raw.to)];
   if (fromMs >= toMs)
     throw new UsageError(
       `--from must be before --to, but they mean ${formatTime(fromMs)} and ${formatTime(toMs)}`,
     );
-  const bound = (byte: number): Uint8Array => Uint8Array.of(...prefix, byte);
   return {
     database: context.options.database ?? defaultDatabaseName,
-    range: { start: bound(0), end: bound(0xff) },
+    range,
     fromMs,
     toMs,
     only: raw.only,

@@ -127,6 +127,7 @@ const folderImports: Readonly<Record<string, Allowed>> = {
   ],
   'tools/browse': ['tools/transfer', 'client/core', 'base', 'api/model'],
   'tools/undo': [
+    'tools/transfer',
     'storage',
     'storage/backup',
     'raft',

@@ -9,5 +9,5 @@
 export { LiveDatabase, UndoError } from './live.ts';
 export { undoAll } from './pass.ts';
 export { Recorder, type Selection } from './recorder.ts';
-export { UndoRecords } from './records.ts';
+export { rangeOfKey, UndoRecords } from './records.ts';
 export { countLeft, summarize, type Keys, type UndoReport } from './report.ts';

@@ -41,6 +41,8 @@ class Pass {
   #waveBytes = 0;
   readonly #undoneEarlier = new StampCount();
   readonly #left = new StampCount();
+  /** The earliest commit whose tied writes stay. The ranges that the commit deleted stay too. */
+  #tiedLeft: string | undefined;
 
   constructor(records: UndoRecords, deps: PassDeps) {
     this.#records = records;
@@ -50,8 +52,10 @@ class Pass {
   async run(): Promise<PassCounts> {
     for (const group of inGroups(this.#records.beginPass())) {
       const isFull = this.#wave.length >= waveStepsMax || this.#waveBytes >= waveBytesMax;
-      // What becomes of a write depends on what became of the key's later writes.
-      if (isFull || group.some(({ key }) => this.#waveKeys.has(textOfBytes(key))))
+      // What becomes of a write depends on what became of the key's later writes, and of its commit's tied writes.
+      const last = this.#wave.at(-1)?.[0];
+      const followsTied = last?.isTied === 1 && last.stamp === group[0].stamp;
+      if (isFull || followsTied || group.some(({ key }) => this.#waveKeys.has(textOfBytes(key))))
         await this.#sendWave();
       this.#deps.onProgress(group[0].id);
       const step = this.#admit(group.filter((write) => this.#isPending(write)));
@@ -86,7 +90,8 @@ class Pass {
       else free.push(write);
     }
     if (!isStep(free)) return undefined;
-    if (free[0].isTied && free.length < writes.length) return this.#leave(free, 'tied');
+    const isHeld = free[0].isTied ? free.length < writes.length : free[0].stamp === this.#tiedLeft;
+    if (isHeld) return this.#leave(free, 'tied');
     return bytesOf(free) > stepBytesMax ? this.#leave(free, 'tooLarge') : free;
   }
 
@@ -94,6 +99,8 @@ class Pass {
     for (const write of writes) {
       this.#records.onStaying(write, reason, message);
       this.#left.add(write.stamp);
+      if (write.isTied && (this.#tiedLeft === undefined || write.stamp < this.#tiedLeft))
+        this.#tiedLeft = write.stamp;
     }
   }
 

@@ -19,13 +19,15 @@ import type {
   KvStateMachine,
   ReadView,
   StoredEntry,
+  ViewedBlob,
 } from '../../storage/index.ts';
+import { isBlobPart } from '../transfer/index.ts';
 import { decodeMark, type Mark } from './mark.ts';
 import { rangeOfKey, untilOf, type KeyRange, type UndoRecords } from './records.ts';
 
 export type Selection = {
   readonly database: string;
-  /** The encoded keys under the prefix. */
+  /** The encoded keys under the prefix, or the one key. */
   readonly range: KeyRange;
   /** In log time. `toMs` is exclusive. */
   readonly fromMs: number;
@@ -49,14 +51,23 @@ type Earlier = {
   readonly chunkKeys: Set<string>;
 };
 
+/** What a selected write has replaced. */
+type Replaced = { readonly before: StoredEntry | undefined; readonly blob: ViewedBlob | undefined };
+type TextRange = { readonly start: string; readonly end: string };
+
 export class Recorder {
   readonly #selection: Selection;
+  readonly #range: TextRange;
   readonly #records: UndoRecords;
   /** The state just before the span. Undefined until the replay gets there. */
   #begin: { readonly index: LogIndex; readonly database: number | undefined } | undefined;
 
   constructor(selection: Selection, records: UndoRecords) {
     this.#selection = selection;
+    this.#range = {
+      start: textOfBytes(selection.range.start),
+      end: textOfBytes(selection.range.end),
+    };
     this.#records = records;
   }
 
@@ -146,21 +157,23 @@ export class Recorder {
   }
 
   #selects({ changes, deletedRanges = [] }: CommittedChanges): boolean {
-    const { range, only } = this.#selection;
-    const [start, end] = [textOfBytes(range.start), textOfBytes(range.end)];
-    if (only !== 'sets' && deletedRanges.some((each) => each.start < end && each.end > start))
-      return true;
+    const { only } = this.#selection;
+    const { start, end } = this.#range;
+    if (only !== 'sets' && deletedRanges.some((each) => overlaps(each, this.#range))) return true;
+    // Setting a blob deletes the chunks of the previous one, and is no deletion for that.
     return changes.some(
       ({ key, record }) =>
-        key >= start && key < end && only !== (record === undefined ? 'sets' : 'deletes'),
+        key >= start &&
+        key < end &&
+        only !== (record === undefined ? 'sets' : 'deletes') &&
+        !isBlobPart(bytesOfText(key)),
     );
   }
 
   #addOther({ changes, deletedRanges = [] }: CommittedChanges, stamp: string, mark?: Mark): void {
     const records = this.#records;
     if (records.commitCount === 0) return;
-    for (const { start, end } of deletedRanges)
-      records.addOther(stamp, { start: bytesOfText(start), end: bytesOfText(end) });
+    for (const deleted of deletedRanges) records.addOther(stamp, bytesOfRange(deleted));
     for (const { key, isExpired } of changes) {
       // An expiry only follows from the key's last write, and may be the very mistake.
       if (isExpired) continue;
@@ -177,36 +190,67 @@ export class Recorder {
     const { view, address, written } = earlier;
     const { database } = address;
     this.#records.addCommit(stamp);
-    const isTied = !this.#selection.isPartial && mark?.isTied !== false;
+    const named = new Map<string, Replaced & { readonly afterUntil: number }>();
     for (const { key, record } of changes) {
-      const before = written.has(key)
+      const entry = written.has(key)
         ? entryOf(written.get(key))
         : await view.get(database, bytesOfText(key));
       const afterUntil = untilOf(record ? { expiresAt: recordExpiresAt(record) } : undefined);
-      await this.#addWrite({ stamp, isTied, afterUntil }, key, before, earlier);
+      named.set(key, { afterUntil, ...(await findReplaced(key, entry, earlier)) });
     }
     for (const deleted of deletedRanges) {
-      const [start, end] = [bytesOfText(deleted.start), bytesOfText(deleted.end)];
-      const scan = view.scan({ database, start, end, reverse: false });
+      const scan = view.scan({ database, ...this.#clip(deleted, stamp), reverse: false });
       const write = { stamp, isTied: false, afterUntil: 0 };
       for await (const page of pagesOf(scan, scanLimit))
         for (const { key, record } of page)
-          await this.#addWrite(write, key, entryOf(record), earlier);
+          if (!named.has(key))
+            await this.#addWrite(write, key, await findReplaced(key, entryOf(record), earlier));
     }
+    // These come last, so that a pass knows whether they stay before it gets to the ranges.
+    const isTied = !this.#selection.isPartial && mark?.isTied !== false;
+    for (const [key, { afterUntil, ...replaced }] of named)
+      await this.#addWrite({ stamp, isTied, afterUntil }, key, replaced);
+  }
+
+  /** Returns the part of a deleted range that comes back. An undo of one prefix must not restore a whole database. */
+  #clip(deleted: TextRange, stamp: string): KeyRange {
+    if (!overlaps(deleted, this.#range)) return bytesOfRange(deleted);
+    const start = deleted.start > this.#range.start ? deleted.start : this.#range.start;
+    const end = deleted.end < this.#range.end ? deleted.end : this.#range.end;
+    this.#records.addOther(stamp, bytesOfRange({ start: deleted.start, end: start }));
+    this.#records.addOther(stamp, bytesOfRange({ start: end, end: deleted.end }));
+    return bytesOfRange({ start, end });
   }
 
   async #addWrite(
     write: { readonly stamp: string; readonly isTied: boolean; readonly afterUntil: number },
     text: string,
-    entry: StoredEntry | undefined,
-    { view, address, chunkKeys }: Earlier,
+    { before, blob }: Replaced,
   ): Promise<void> {
     const key = bytesOfText(text);
-    const before = chunkKeys.delete(text) ? undefined : entry;
-    const blob = before && (await findViewedBlob(view, address, key, before));
-    for (const chunkKey of blob?.chunkKeys ?? []) chunkKeys.add(textOfBytes(chunkKey));
+    // A chunk that needs no write would only be counted as a key that the user has never seen.
+    if (before === undefined && write.afterUntil === 0 && isBlobPart(key)) return;
     await this.#records.addSelected({ key, ...write }, before, blob);
   }
+}
+
+async function findReplaced(
+  key: string,
+  entry: StoredEntry | undefined,
+  { view, address, chunkKeys }: Earlier,
+): Promise<Replaced> {
+  const before = chunkKeys.delete(key) ? undefined : entry;
+  const blob = before && (await findViewedBlob(view, address, bytesOfText(key), before));
+  for (const chunkKey of blob?.chunkKeys ?? []) chunkKeys.add(textOfBytes(chunkKey));
+  return { before, blob };
+}
+
+function overlaps(a: TextRange, b: TextRange): boolean {
+  return a.start < b.end && a.end > b.start;
+}
+
+function bytesOfRange({ start, end }: TextRange): KeyRange {
+  return { start: bytesOfText(start), end: bytesOfText(end) };
 }
 
 /** Returns undefined for what a client did not commit to the database, such as an expiry or an undelivered message. */

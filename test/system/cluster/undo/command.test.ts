@@ -40,10 +40,9 @@ async function openShop() {
   const kv = await openKv({ endpoints: [cluster.node('g2').endpoint], database });
   const undo = async (args, io = new FakeIo()) => {
     io.files.set('key', identity);
-    return await kvorum(
-      ['undo', '--prefix', 'orders/', '--db', database, '--identity', 'key', ...args],
-      io,
-    );
+    const place =
+      args.includes('--key') || args.includes('--prefix') ? [] : ['--prefix', 'orders/'];
+    return await kvorum(['undo', ...place, '--db', database, '--identity', 'key', ...args], io);
   };
   const read = async () =>
     Object.fromEntries(
@@ -73,6 +72,7 @@ test.each([
   [['--from', '1m', '--to', '2m', '--yes'], '--from must be before --to'],
   [['--from', '00000000000000010000', '--to', 'now', '--yes'], '--from takes a time'],
   [['--from', '1m', '--to', 'now'], 'pass --yes'],
+  [['--key', 'a', '--from', '1m', '--to', 'now'], 'cannot be used with'],
 ])('%j is a usage error', async (args, message) => {
   const { code, stderr } = await kvorum(['undo', '--prefix', 'orders/', ...args]);
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -106,7 +106,7 @@ describe('with an encrypted backup', () => {
     const io = Object.assign(new FakeIo(), { stdinIsTerminal: true, typed: 'n' });
     const declined = await undo(span, io);
     expect(declined.stderr.replaceAll(/\S+Z/g, 'T')).toMatchInlineSnapshot(`
-      "Preview of 5 commits under orders/ in the database shop1, from T to T
+      "Preview of 5 commits to keys under orders/ in the database shop1, from T to T
 
       Keys under orders/:
               2  to restore: orders/#1, orders/#3
@@ -157,6 +157,54 @@ describe('with an encrypted backup', () => {
     expect(await read()).toEqual({ count: -3 });
     expect((await undo([...span, '--yes', '--partial'])).code).toBe(4);
     expect(await read()).toEqual({ count: -3, 'orders/1': 1, 'orders/2': 2 });
+  });
+
+  test('a deleted range stays with the counter of its commit, unless --partial is given', async () => {
+    await using shop = await openShop();
+    const { kv, undo, read } = shop;
+    await kv.atomic().set(['orders', 1], 1).set(['orders', 2], 2).set(['count'], 2).commit();
+    const span = await during(
+      async () =>
+        await kv
+          .atomic()
+          .deleteRange({ prefix: ['orders'] })
+          .set(['count'], 0)
+          .commit(),
+    );
+    await kv.atomic().set(['orders', 3], 3).set(['count'], 1).commit();
+    expect((await undo([...span, '--yes'])).stdout).toMatch(/2 {2}committed with such a key/);
+    expect(await read()).toEqual({ count: 1, 'orders/3': 3 });
+    await undo([...span, '--yes', '--partial']);
+    expect(await read()).toEqual({ count: 1, 'orders/1': 1, 'orders/2': 2, 'orders/3': 3 });
+  });
+
+  test('of a wider range, only the prefix or the key comes back', async () => {
+    await using shop = await openShop();
+    const { kv, undo, read } = shop;
+    const all = { 'carts/1': 1, 'orders/1': 2, settings: 3, 'settings/theme': 4, 'users/1': 5 };
+    for (const [path, value] of Object.entries(all)) await kv.set(path.split('/'), value);
+    const span = await during(async () => await kv.deleteRange({ start: ['a'], end: ['z'] }));
+    expect((await undo([...span, '--yes'])).code).toBe(0);
+    expect(await read()).toEqual({ 'orders/1': 2 });
+    expect((await undo([...span, '--yes', '--key', 'settings'])).stdout).toContain(
+      'Keys named settings:',
+    );
+    expect(await read()).toEqual({ 'orders/1': 2, settings: 3 });
+    expect((await undo([...span, '--yes', '--prefix', ''])).stdout).toContain('Keys anywhere:');
+    expect(await read()).toEqual(all);
+  });
+
+  test('the chunks of a blob count neither as deletes nor as keys', async () => {
+    await using shop = await openShop();
+    const { kv, undo } = shop;
+    const span = await during(async () => await kv.setBlob(['orders', 1], new Uint8Array()));
+    const report = async (...args) =>
+      JSON.parse((await undo([...span, '--dry-run', '--json', ...args])).stdout);
+    expect(await report('--only', 'deletes')).toMatchObject({ commits: 0 });
+    await kv.set(['orders', 1], 'paid');
+    expect(await report()).toMatchObject({
+      left: { writtenSince: { count: 1 }, tied: { count: 0 } },
+    });
   });
 
   test('a wrong expiry is undone, and what has expired by itself stays away', async () => {

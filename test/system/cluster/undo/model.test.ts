@@ -51,6 +51,12 @@ function shopOf(kv, random) {
     () => kv.set(['orders', 'session', below(6)], { serial }, { expireIn: 1 + below(1500) }),
     () => kv.setBlob(order(), contentOf((below(8) === 0 ? 800_000 : 100) + (serial += 1))),
     (id = below(orderCount)) => kv.deleteRange({ start: order(id), end: order(id + below(8)) }),
+    (id = below(orderCount)) =>
+      kv
+        .atomic()
+        .deleteRange({ start: order(id), end: order(id + 4) })
+        .sum(total(), 1n)
+        .commit(),
   ];
   return {
     below,

@@ -43,6 +43,7 @@ export class UndoModel {
       if (top?.isSelected !== true) return [];
       const tied = top.tied.map((each) => [each, this.#stacks.get(each).at(-1)]);
       if (tied.some(([, write]) => write?.tied !== top.tied)) return [];
+      if (this.#isHeld(top)) return [];
       const undone = new Map([
         ...this.entries,
         ...tied.map(([each, { before }]) => [each, before]),
@@ -52,22 +53,29 @@ export class UndoModel {
     });
   }
 
+  /** A deleted range stays as long as the other keys of its commit do. */
+  #isHeld({ holders = [] }) {
+    return holders.some((key) => this.#stacks.get(key).some(({ tied }) => tied === holders));
+  }
+
   #onCommit({ timeMs, changes, deletedRanges = [] }, { fromMs, toMs, only, partial }) {
     const own = changes.filter(({ key }) => hex(key).startsWith(orders));
     const matches =
       only === 'deletes' ? own.some(({ kind }) => kind === 'deleted') : own.length > 0;
     const isSelected = timeMs >= fromMs && timeMs < toMs && (matches || deletedRanges.length > 0);
     const keys = changes.map(({ key }) => hex(key));
-    const write = (key, after, tied) => {
+    const write = (key, after, tied, holders) => {
       const before = this.entries.get(key);
-      this.#stacks.get(key).push({ isSelected, before, tied, isDelete: after === undefined });
+      this.#stacks
+        .get(key)
+        .push({ isSelected, before, tied, holders, isDelete: after === undefined });
       this.entries.set(key, after);
     };
     for (const { start, end } of deletedRanges)
       for (const key of this.#stacks.keys()) {
         const hasEffect = !isSelected || this.entries.get(key) !== undefined;
         if (key >= hex(start) && key < hex(end) && hasEffect && !keys.includes(key))
-          write(key, undefined, [key]);
+          write(key, undefined, [key], keys);
       }
     for (const [at, change] of changes.entries())
       write(keys[at], change.value && change, partial ? [keys[at]] : keys);
@@ -81,7 +89,8 @@ export class UndoModel {
       const report = (problem) => this.problems.push(`${problem}: ${nameOf(key)}`);
       if (top?.isSelected !== true)
         report(top?.isDelete ? 'a later delete came back' : 'a later write was lost');
-      else if (top.tied.some((each) => !keys.includes(each))) report('undone in part');
+      else if (top.tied.some((each) => !keys.includes(each)) || this.#isHeld(top))
+        report('undone in part');
       else if (describe(after) !== describe(top.before) && (after || isLive(top.before)))
         report('not the earlier entry');
       this.entries.set(key, after);
