@@ -4,7 +4,15 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findBlocks, readSections, toLines } from './support/manual.ts';
 
-const pages = ['runbook.md', 'groups.md', 'backup.md', 'recover.md', 'security.md', 'deploy.md'];
+const pages = [
+  'runbook.md',
+  'groups.md',
+  'backup.md',
+  'recover.md',
+  'security.md',
+  'deploy.md',
+  'undo.md',
+];
 const forcingCommand =
   /--force|--take-copy|--empty|--replace|backup restore|db replace|group reconnect|cluster (?:recover|replace)|reset-admin|\b(?:rm|mv|cp -a) /;
 const forcingWords =

@@ -158,13 +158,14 @@ test.each([
   'Extend',
   'RetryDeadLetters',
   'PurgeDeadLetters',
+  'RunSchedule',
   'CreateIndex',
   'DropIndex',
 ])('a read-only token is refused %s, even with a malformed request', async (name) => {
   const { send, lines } = setUp();
   expect(await send(name, bytes(Buffer.of(0x0f)), 'read-secret')).toBe('the token is read-only');
   expect(lines).toMatchObject(
-    /DeadLetters|Cancel|Purge|Release|Index|SigningKey|Issuer/.test(name)
+    /DeadLetters|Cancel|Purge|Release|RunSchedule|Index|SigningKey|Issuer/.test(name)
       ? [{ outcome: 'refused' }]
       : [],
   );
@@ -177,7 +178,7 @@ test('the manual lists every action', () => {
 
 test.each(
   actions.filter(
-    ([name]) => !/DeadLetters|Cancel|Purge|Release|Index|SigningKey|Issuer/.test(name),
+    ([name]) => !/DeadLetters|Cancel|Purge|Release|RunSchedule|Index|SigningKey|Issuer/.test(name),
   ),
 )('a refused %s is logged with its caller', async (name, { action }) => {
   const { send, lines } = setUp();
