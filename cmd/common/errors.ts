@@ -35,7 +35,31 @@ export class InterruptedError extends Error {
   override readonly name = 'InterruptedError';
 }
 
-export type Failure = {
+/** Why a restore was refused, for a program with its own words. `time` is the nearest point that can be restored. */
+type Refusal = {
+  readonly reason:
+    | 'BEFORE_PERIOD'
+    | 'AFTER_END'
+    | 'LOG_BROKEN'
+    | 'MOVED_AWAY'
+    | 'OTHER_GROUP'
+    | 'TWO_HISTORIES';
+  readonly time?: string;
+};
+
+const refusals = new WeakMap<object, Refusal>();
+
+/** Adds the refusal to the error's JSON. */
+export function withRefusal<Type extends Error>(error: Type, refusal: Refusal | undefined): Type {
+  if (refusal !== undefined) refusals.set(error, refusal);
+  return error;
+}
+
+export function refusalOf(error: unknown): Refusal | undefined {
+  return error instanceof Error ? refusals.get(error) : undefined;
+}
+
+export type Failure = Partial<Refusal> & {
   readonly code: string;
   readonly message: string;
   readonly exitCode: ExitCode;
@@ -114,7 +138,12 @@ type FailureOptions = {
 /** Converts anything that a command threw into a message and an exit code. */
 export function describeFailure(error: unknown, options: FailureOptions): Failure {
   if (error instanceof UsageError) {
-    return { code: 'USAGE', message: error.message, exitCode: exitCodes.usage };
+    return {
+      code: 'USAGE',
+      message: error.message,
+      exitCode: exitCodes.usage,
+      ...refusalOf(error),
+    };
   }
   if (error instanceof CommandError) {
     const { code, message, exitCode, hint } = error;
@@ -128,7 +157,12 @@ export function describeFailure(error: unknown, options: FailureOptions): Failur
   if (error instanceof KvorumError) {
     const { index } = error;
     const failure = describeKvorumError(error, options);
-    return { ...failure, ...(index !== undefined && { index }), hint: hintFor(failure, options) };
+    return {
+      ...failure,
+      ...refusalOf(error),
+      ...(index !== undefined && { index }),
+      hint: hintFor(failure, options),
+    };
   }
   return { code: 'OTHER', message: reasonOf(error), exitCode: exitCodes.otherError };
 }

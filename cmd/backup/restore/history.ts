@@ -15,7 +15,7 @@ import {
   measureDatabase,
   type KvStateMachine,
 } from '../../../storage/index.ts';
-import { UsageError } from '../../common/errors.ts';
+import { UsageError, withRefusal } from '../../common/errors.ts';
 import { buildOwnerState, findFolders, type OwnerSearch } from './owner.ts';
 import { findInRepository } from './source.ts';
 
@@ -57,8 +57,11 @@ export async function buildDatabaseState(search: HistorySearch): Promise<Restore
   );
   if (earlier === undefined) return await buildNewest(search);
   if (isForced && isUnused) return await buildMoment(earlier, search);
-  throw new UsageError(
-    `the backup has two histories of "${name}", because the database began again empty. For the data from before, pass --at ${formatTime(earlier.untilMs)}. For only what was written since, pass --at ${formatTime(time)}`,
+  throw withRefusal(
+    new UsageError(
+      `the backup has two histories of "${name}", because the database began again empty. For the data from before, pass --at ${formatTime(earlier.untilMs)}. For only what was written since, pass --at ${formatTime(time)}`,
+    ),
+    { reason: 'TWO_HISTORIES', time: formatTime(earlier.untilMs) },
   );
 }
 
@@ -126,9 +129,12 @@ async function buildMoment(
   const { repository, choice, reading, warn } = search;
   const time = formatTime(untilMs);
   if (end === 'moved')
-    throw new BackupError(
-      'NOT_FOUND',
-      `the database "${choice.database}" moved to a group whose backup lacks it. For its last state before, pass --at ${time}`,
+    throw withRefusal(
+      new BackupError(
+        'NOT_FOUND',
+        `the database "${choice.database}" moved to a group whose backup lacks it. For its last state before, pass --at ${time}`,
+      ),
+      { reason: 'MOVED_AWAY', time },
     );
   // This refuses a log that goes on after a missing segment.
   if (end === undefined)

@@ -27,6 +27,7 @@ import type {
   RestoredState,
   SourceOptions,
 } from '../../../storage/backup/restore/index.ts';
+import { withRefusal } from '../../common/errors.ts';
 import { chooseCluster, chooseHistory, findInRepository } from './source.ts';
 import type { Choice, FoundSource } from './source.ts';
 
@@ -86,11 +87,14 @@ export async function requireOwner(
   if (mismatch === undefined) return state;
   const group = directory.groups.get(directory.ownNumber)?.name ?? 'g1';
   await machine.close();
-  throw new BackupError(
-    'NOT_FOUND',
-    mismatch === 'another point'
-      ? `the backup does not cover that versionstamp of "${name}"; omit --at`
-      : `group ${group} did not own the database "${name}" at that point; restore from a repository with all groups, without --group`,
+  throw withRefusal(
+    new BackupError(
+      'NOT_FOUND',
+      mismatch === 'another point'
+        ? `the backup does not cover that versionstamp of "${name}"; omit --at`
+        : `group ${group} did not own the database "${name}" at that point; restore from a repository with all groups, without --group`,
+    ),
+    mismatch === 'another point' ? undefined : { reason: 'OTHER_GROUP' },
   );
 }
 

@@ -18,7 +18,7 @@ import {
   sourceOfPlan,
 } from '../../../storage/backup/restore/index.ts';
 import type { Goal, RestoreSource, SourceOptions } from '../../../storage/backup/restore/index.ts';
-import { UsageError } from '../../common/errors.ts';
+import { refusalOf, UsageError, withRefusal } from '../../common/errors.ts';
 import { groupToText, pointToJson, pointToText } from '../describe.ts';
 
 export type Choice = {
@@ -80,7 +80,8 @@ export async function findInRepository(
     };
   } catch (error) {
     if (!(error instanceof BackupError)) throw error;
-    throw new BackupError(error.code, [error.message, ...warnings].join('\n'));
+    const message = [error.message, ...warnings].join('\n');
+    throw withRefusal(new BackupError(error.code, message), refusalOf(error));
   }
 }
 
@@ -141,9 +142,12 @@ function withFallback(
       return withFallback(next, others, choice, options);
     const earlier = intervals.findLast(({ last }) => last.index <= endOf(plan).index)?.last;
     if (earlier === undefined) throw damage;
-    throw new BackupError(
-      damage.code,
-      `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${nameOf(earlier, choice)}`,
+    throw withRefusal(
+      new BackupError(
+        damage.code,
+        `${damage.message}. Without it, the backup reaches ${pointToText(earlier)}. To restore up to there, pass --at ${nameOf(earlier, choice)}`,
+      ),
+      { reason: 'LOG_BROKEN', time: formatTime(earlier.time) },
     );
   };
   return { ...sourceOfPlan(plan, { ...options, onObject }), fallBack };
@@ -164,9 +168,12 @@ function endOf({ full, segments }: RestorePlan): RepositoryObject['last'] {
 function requireEnd(plan: RestorePlan, objects: readonly RepositoryObject[], choice: Choice): void {
   const last = endOf(plan);
   if (!objects.some((each) => each.kind === 'log' && each.last.index > last.index)) return;
-  throw new BackupError(
-    'NOT_FOUND',
-    `the backup has later commits, but the segment after ${pointToText(last)} is missing. To restore up to there, pass --at ${nameOf(last, choice)}`,
+  throw withRefusal(
+    new BackupError(
+      'NOT_FOUND',
+      `the backup has later commits, but the segment after ${pointToText(last)} is missing. To restore up to there, pass --at ${nameOf(last, choice)}`,
+    ),
+    { reason: 'LOG_BROKEN', time: formatTime(last.time) },
   );
 }
 
@@ -245,8 +252,17 @@ function outside(goal: Goal, intervals: readonly Interval[]): BackupError {
     ({ first, last }) => `\n  from ${pointToText(first)} to ${pointToText(last)}`,
   );
   const point = goal.kind === 'time' ? formatTime(goal.time) : 'that versionstamp';
-  return new BackupError(
+  const error = new BackupError(
     'NOT_FOUND',
     `the backup does not cover ${point}. Omit --at for its newest point, or choose one in:${lines.join('')}`,
+  );
+  if (goal.kind !== 'time' || intervals.length === 0) return error;
+  const starts = intervals.map(({ first }) => first.time).filter((time) => time > goal.time);
+  const end = Math.max(...intervals.map(({ last }) => last.time));
+  return withRefusal(
+    error,
+    starts.length > 0
+      ? { reason: 'BEFORE_PERIOD', time: formatTime(Math.min(...starts)) }
+      : { reason: 'AFTER_END', time: formatTime(end) },
   );
 }

@@ -18,10 +18,12 @@ export type BackupSettings = {
 
 type Connection = { readonly endpoints: readonly string[]; readonly token?: string | undefined };
 
-export type CommandResult =
-  | { readonly json: unknown }
-  /** `isRefused`: the command says that it changed nothing. */
-  | { readonly message: string; readonly isRefused: boolean };
+export type CommandResult = { readonly json: unknown } | CommandFailure;
+
+/** `isRefused`: the command says that it changed nothing. The other fields are those of its JSON error. */
+export type CommandFailure = { readonly message: string; readonly isRefused: boolean } & Partial<
+  Readonly<Record<'code' | 'reason' | 'time', string>>
+>;
 
 /** A command that reads backups. */
 export type CommandCall = {
@@ -37,7 +39,13 @@ export type CommandCall = {
 export type RunCommand = (call: CommandCall, signal: AbortSignal) => Promise<CommandResult>;
 
 const failure = v.object({
-  error: v.object({ message: v.string(), outcome: v.optional(v.string()) }),
+  error: v.object({
+    message: v.string(),
+    outcome: v.optional(v.string()),
+    code: v.exactOptional(v.string()),
+    reason: v.exactOptional(v.string()),
+    time: v.exactOptional(v.string()),
+  }),
 });
 
 export function commandRunner(
@@ -100,8 +108,8 @@ export function commandRunner(
 function explain(reason: string, output: string): CommandResult {
   const parsed = v.safeParse(failure, lastJsonOf(output));
   if (!parsed.success) return { message: reason, isRefused: false };
-  const { message, outcome } = parsed.output.error;
-  return { message, isRefused: outcome !== 'unknown' };
+  const { outcome, ...error } = parsed.output.error;
+  return { ...error, isRefused: outcome !== 'unknown' };
 }
 
 /** Warnings may precede it. */

@@ -13,6 +13,7 @@ import { openTestConsole } from '../server/test-console.ts';
 import { expectAccessible, serveConsole, useBrowser } from '../support/browser.ts';
 
 const markup = '<img src=x onerror=alert(1)>';
+const zoneMs = 5.5 * 3_600_000;
 const repository = mkdtempSync(join(tmpdir(), 'kvorum-console-'));
 let cluster: TestCluster;
 let endpoints: string[];
@@ -38,7 +39,7 @@ function connect(token?: string) {
 async function open(path: string) {
   const backend = connect();
   const served = await serveConsole(backend);
-  const page = await browser.open(served.link(path), { timezoneId: 'UTC' });
+  const page = await browser.open(served.link(path), { timezoneId: 'Asia/Kolkata' });
   const press = async (name: string) =>
     await page.getByRole('button', { name, exact: true }).last().click();
   const fill = async (label: string, text: string) =>
@@ -158,27 +159,49 @@ test('restores the moment before a deletion as a new database', async () => {
   await kv.delete(['precious']);
   await newestAfter(momentMs);
 
-  const restore = async (moment: string, name = 'rescue') => {
-    await press('Restore a moment');
-    await fill('Moment', moment.replace(/:00$/, ''));
+  const dialog = page.getByRole('dialog');
+  const restore = async (moment: string, name: string) => {
+    await fill('Moment', moment.replace(' ', 'T').replace(/:00$/, ''));
     await fill('Name of the new database', name);
-    await expectAccessible(page);
     await press('Restore');
   };
-  await restore('2001-02-03T04:05:06');
-  await page.getByRole('alert').getByText('does not cover 2001-02-03T04:05:06').waitFor();
-  const moment = new Date(momentMs).toISOString().slice(0, 19);
-  await restore(moment);
+  const local = (atMs: number) => new Date(atMs + zoneMs).toISOString().slice(0, 19);
+  const periods = page.getByRole('table', { name: 'Restorable periods' });
+  const first = await periods.getByRole('cell').first().innerText();
+  await press('Restore a moment');
+  await restore('2001-02-03T04:05:06', 'rescue');
+  const refusal = await dialog.getByRole('alert').innerText();
+  const next = /next moment that it covers is (\S+ \S+)\.$/.exec(refusal)?.[1] ?? refusal;
+  expect([0, 1000]).toContain(Date.parse(next) - Date.parse(first));
+  await expectAccessible(page);
+  await restore(first, 'default');
+  await dialog.getByText(/already exists.*choose another name\.$/).waitFor();
+  await restore(first, 'first');
+  await page.getByRole('link', { name: 'Open first' }).waitFor();
+  await press('Dismiss');
+  await page.getByText('Restored.').waitFor({ state: 'detached' });
+
+  const stop = new TestProcess(['backup', 'stop', '--endpoint', endpoints.join()]);
+  expect(await stop.exited).toMatchObject({ code: 0 });
+  // Another console has never seen the backup run.
+  await page.goto((await serveConsole(backend)).link('/backups'));
+  await page.getByText('Continuous backup is off').waitFor();
+  await press('Restore a moment');
+  await restore(local(Date.now() + 60_000), 'last');
+  await page.getByText(/0 entries as of.*before the chosen moment/).waitFor();
+  await dialog.waitFor({ state: 'detached' });
+  await press('Restore a moment');
+  await restore(local(momentMs), 'rescue');
+  await dialog.waitFor({ state: 'detached' });
   await page
     .getByText(/1 entry as of.*The copy holds back 1 queued message and 0 schedules.*queue release/)
     .waitFor();
-  await expectAccessible(page);
   await page.getByRole('link', { name: 'Open rescue' }).click();
   await page.getByRole('row', { name: /precious.*kept/ }).waitFor();
 });
 
 test('creates and drops a database, and creates and revokes tokens', async () => {
-  const { page, press, fill } = await open('/databases');
+  const { page, press, fill } = await open('/databases?db=shop');
   await press('New database');
   await fill('Name', 'Shop');
   await press('Create');
@@ -200,12 +223,74 @@ test('creates and drops a database, and creates and revokes tokens', async () =>
   expect(await shop.get(['in shop'])).toMatchObject({ value: 1 });
 
   await press(`Revoke ${markup}`);
+  expect(await page.getByRole('dialog').innerText()).toMatch(/Database: shop\s.*token <img/s);
   await press('Revoke token');
   await page.getByText('No tokens').waitFor();
   await press('Drop shop');
   await fill('Type shop to confirm', 'shop');
   await press('Drop database');
   await page.getByRole('link', { name: 'shop' }).waitFor({ state: 'detached' });
+  const data = page.getByRole('link', { name: 'Data', exact: true });
+  await expect.poll(async () => await data.getAttribute('href')).toBe('/data');
+});
+
+test('a dialog asks before it loses a form or a secret, and a double click creates one token', async () => {
+  const { backend, page, press, fill } = await open('/signing-keys');
+  const questions: string[] = [];
+  let answer = false;
+  page.on('dialog', (question) => {
+    questions.push(question.message());
+    void (answer ? question.accept() : question.dismiss());
+  });
+  const asked = async (count: number) => await expect.poll(() => questions.length).toBe(count);
+  const dialog = page.getByRole('dialog');
+  await page.getByRole('link', { name: 'Databases' }).click();
+  await press('New token');
+  await fill('Label', 'twice');
+  // The browser does not let a page cancel every Escape in a row.
+  for (const count of [1, 2, 3]) {
+    await page.keyboard.press('Escape');
+    await asked(count);
+    await dialog.waitFor();
+  }
+  await page.mouse.click(2, 2);
+  await dialog.getByRole('button', { name: 'Create' }).dblclick();
+  await dialog.getByText('Copy it now').waitFor();
+  await page.evaluate('history.back()');
+  await asked(4);
+  expect(questions[3]).toContain('cannot be shown again');
+  await dialog.getByText('Copy it now').waitFor();
+  answer = true;
+  await page.keyboard.press('Escape');
+  await dialog.waitFor({ state: 'detached' });
+  const { catalog } = backend.cluster();
+  const tokens = await catalog.tokens();
+  expect(tokens).toMatchObject([{ label: 'twice' }]);
+  await catalog.revokeToken(tokens[0].id);
+
+  // With nothing to lose, a dialog stays above the next page.
+  await page.getByRole('link', { name: 'Signing keys' }).click();
+  await press('New key');
+  await page.evaluate('history.back()');
+  await expect.poll(async () => await page.title()).toBe('Databases · Kvorum');
+  await dialog.getByText('Database: default').waitFor();
+});
+
+test('saving one limit keeps another that was set meanwhile', async () => {
+  const { backend, page, press, fill } = await open('/databases');
+  const { catalog } = backend.cluster();
+  const id = randomUUID();
+  await catalog.createDatabase({ name: 'limited', id });
+  await press('Limits of limited');
+  await catalog.setQuota(id, { bytes: 104_858 });
+  await fill('Writes per second', '1');
+  await press('Save');
+  await page.getByRole('row', { name: /limited.*of 102 KiB.*limit 1\/s/ }).waitFor();
+  await press('Limits of limited');
+  expect(await page.getByLabel('Size in MiB').inputValue()).toBe('0.1');
+  await fill('Size in MiB', '0');
+  await press('Save');
+  await page.getByRole('dialog').getByText('less than one byte').waitFor();
 });
 
 test('shows usage, limits a database, and creates a token for one prefix', async () => {
@@ -294,6 +379,10 @@ test('a read-only token changes nothing, although the cluster has no admin token
     }),
   ];
   expect(responses.map(({ status }) => status)).toEqual([403, 403, 403, 403]);
+  const page = await browser.open((await serveConsole(connect(token))).link('/backups'));
+  await page.getByText('This page needs an admin token').waitFor();
+  const pages = page.getByRole('navigation', { name: 'Pages' }).getByRole('link');
+  expect(await pages.allInnerTexts()).toEqual(['Data', 'Indexes', 'Queues']);
 });
 
 test('only an admin token sees backups and tokens, and the last one stays', async () => {
@@ -303,7 +392,10 @@ test('only an admin token sees backups and tokens, and the last one stays', asyn
     const response = await anyone.request('POST', '/api/catalog/tokens', body);
     return (await response.json()) as { id: string; token: string };
   };
+  const { page } = await open('/databases');
+  await page.getByText('There is no admin token').waitFor();
   const [user, admin] = [await create('full'), await create('admin')];
+  await page.getByText('There is no admin token').waitFor({ state: 'detached' });
   const asUser = await openTestConsole(connect(user.token));
   const restore = { clusterId: 'ab', database: 'default', name: 'stolen', at: null };
   const responses = [

@@ -22,6 +22,8 @@ test('shows each group, creates a database in a region, moves another, and names
 
   await press('g2 Healthy');
   await page.getByRole('heading', { name: 'Group g2', exact: true }).waitFor();
+  await page.reload();
+  await page.getByRole('heading', { name: 'Group g2', exact: true }).waitFor();
 
   await page.getByRole('link', { name: 'Databases' }).click();
   await press('New database');

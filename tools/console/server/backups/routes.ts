@@ -8,7 +8,15 @@ import type { Backend } from '../backend.ts';
 import type { CommandResult } from '../command.ts';
 import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
-import type { Backups, Continuous, GroupBackup, Restore } from './types.ts';
+import { explainFailure, explainRestore, nearestTime } from './refusals.ts';
+import type {
+  Backups,
+  Continuous,
+  GroupBackup,
+  Restore,
+  RestoreRequest,
+  RestoreState,
+} from './types.ts';
 
 const databaseName = v.pipe(
   v.string(),
@@ -27,17 +35,48 @@ const restored = v.object({
   messages: v.number(),
   schedules: v.number(),
   isHeldBack: v.optional(v.boolean(), false),
+  completeUntil: v.exactOptional(v.string()),
 });
+
+type Ending = Exclude<RestoreState, { state: 'running' }>;
 
 /** `closing` interrupts a restore, which then leaves no database. */
 export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
   let restore: Restore | null = null;
   /** Requests share it, so that at most one process lists. */
   let listing: Promise<CommandResult> | undefined;
+  /** The cluster forgets its target when the backup stops, and what is there can still be restored. */
+  let lastSource: string | null = null;
+  const find = async (): Promise<Omit<Backups, 'restore'>> => {
+    const found = await findBackups(backend);
+    lastSource = found.source ?? lastSource;
+    return { ...found, source: lastSource };
+  };
+  const requireSource = async (): Promise<string> => {
+    const { source } = await find();
+    if (source !== null) return source;
+    throw new ApiError(404, 'NOT_FOUND', 'the console knows of no backup');
+  };
+  const run = async (request: RestoreRequest, source: string): Promise<CommandResult> => {
+    const { clusterId, database, name, at } = request;
+    const options = [`--cluster=${clusterId}`, `--db=${database}`, `--as=${name}`];
+    if (at !== null) options.push(`--at=${at}`);
+    const call = { command: ['backup', 'restore'], options, operands: [source] };
+    return await backend.cluster().backups.run(call, closing);
+  };
+  const runNearest = async (request: RestoreRequest, source: string): Promise<Ending> => {
+    const result = await run(request, source);
+    if ('json' in result || request.at === null) return endOf(request, result);
+    const at = nearestTime(result, request.at);
+    if (at === undefined) return endOf(request, result);
+    const ending = endOf(request, await run({ ...request, at }, source));
+    const isShort = ending.state === 'done' && result.reason === 'AFTER_END';
+    return isShort ? { ...ending, completeUntil: at } : ending;
+  };
   return new Hono()
-    .get('/', async (c) => c.json<Backups>({ ...(await findBackups(backend)), restore }))
+    .get('/', async (c) => c.json<Backups>({ ...(await find()), restore }))
     .get('/repository', async (c) => {
-      const operands = [await requireSource(backend)];
+      const operands = [await requireSource()];
       const call = { command: ['backup', 'list'], options: [], operands };
       listing ??= backend
         .cluster()
@@ -45,21 +84,21 @@ export function backupRoutes(backend: Backend, closing: AbortSignal): Hono {
         .finally(() => (listing = undefined));
       const result = await listing;
       if ('json' in result) return c.json(result.json);
-      throw new ApiError(502, 'BACKUP_UNREADABLE', result.message);
+      throw new ApiError(502, 'BACKUP_UNREADABLE', explainFailure(result));
+    })
+    .get('/restore', (c) => c.json(restore))
+    .delete('/restore', (c) => {
+      if (restore?.state !== 'running') restore = null;
+      return c.json({});
     })
     .post('/restore', async (c) => {
-      const { clusterId, database, name, at } = await readBody(c, restoreBody);
-      const source = await requireSource(backend);
+      const request = await readBody(c, restoreBody);
+      const source = await requireSource();
       if (restore?.state === 'running')
         throw new ApiError(409, 'CONFLICT', `the restore of ${restore.name} is still running`);
-      const started = { name, startedMs: backend.clock.wall() };
-      const options = [`--cluster=${clusterId}`, `--db=${database}`, `--as=${name}`];
-      if (at !== null) options.push(`--at=${at}`);
+      const started = { name: request.name, startedMs: backend.clock.wall() };
       restore = { ...started, state: 'running' };
-      void backend
-        .cluster()
-        .backups.run({ command: ['backup', 'restore'], options, operands: [source] }, closing)
-        .then((result) => (restore = endOf(started, result)));
+      void runNearest(request, source).then((ending) => (restore = { ...started, ...ending }));
       return c.json({}, 202);
     });
 }
@@ -77,19 +116,27 @@ async function findBackups(backend: Backend): Promise<Omit<Backups, 'restore'>> 
       : viewed.map((group) => describeGroup(group.name, group.view));
   const running = groups.flatMap((group) => group.continuous ?? []);
   const continuous = running.find(({ problem }) => problem !== null) ?? running[0] ?? null;
-  return { source: cluster.backups.source ?? continuous?.target ?? null, continuous, groups };
+  const source = cluster.backups.source ?? continuous?.target ?? lastStartedTarget(view);
+  return { source, continuous, groups };
+}
+
+/** A node's recent events have the target of a backup that was stopped before the console looked. */
+function lastStartedTarget({ members }: ClusterView): string | null {
+  const start = members
+    .flatMap(({ status }) => status?.details?.events ?? [])
+    .filter(({ audit }) => audit?.action === 'backup.start' && audit.outcome === 'done')
+    .toSorted((a, b) => a.timeMs - b.timeMs)
+    .at(-1);
+  const json = start?.audit?.fields.find(({ name }) => name === 'target')?.json;
+  // The node shortens a long value, which is then no JSON.
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), v.string()), json);
+  return parsed.success ? parsed.output : null;
 }
 
 function describeGroup(name: string | null, view: ClusterView): GroupBackup {
   const backup = backupOf(view);
   const continuous = backup === undefined ? null : describeContinuous(backup);
   return { name, hasLeader: view.leader !== undefined, continuous };
-}
-
-async function requireSource(backend: Backend): Promise<string> {
-  const { source } = await findBackups(backend);
-  if (source !== null) return source;
-  throw new ApiError(404, 'NOT_FOUND', 'continuous backup is off, and there is no --backup-source');
 }
 
 function describeContinuous(backup: BackupStatus): Continuous {
@@ -105,11 +152,14 @@ function describeContinuous(backup: BackupStatus): Continuous {
   };
 }
 
-function endOf(started: Pick<Restore, 'name' | 'startedMs'>, result: CommandResult): Restore {
+function endOf(request: RestoreRequest, result: CommandResult): Ending {
   if ('message' in result)
-    return { ...started, state: result.isRefused ? 'failed' : 'unknown', message: result.message };
+    return {
+      state: result.isRefused ? 'failed' : 'unknown',
+      message: explainRestore(result, request),
+    };
   const parsed = v.safeParse(restored, result.json);
   return parsed.success
-    ? { ...started, state: 'done', ...parsed.output }
-    : { ...started, state: 'unknown', message: 'the restore printed no result' };
+    ? { state: 'done', ...parsed.output }
+    : { state: 'unknown', message: 'the restore printed no result' };
 }

@@ -2,10 +2,12 @@
  *   GET  /api/backups              -> Backups
  *   GET  /api/backups/repository   -> Repository
  *   POST /api/backups/restore      RestoreRequest; its progress is in `Backups.restore`
+ *   GET  /api/backups/restore      -> Restore | null, without asking the cluster
+ *   DELETE /api/backups/restore    forgets a restore that has ended
  */
 
 export type Backups = {
-  /** What restores read: `--backup-source`, or else the target of continuous backup. */
+  /** What restores read: `--backup-source`, or else the latest known target of continuous backup. */
   readonly source: string | null;
   /** Of the first group whose backup fails, or else of the first that has a backup. */
   readonly continuous: Continuous | null;
@@ -66,7 +68,9 @@ export type RestoreRequest = {
   readonly at: string | null;
 };
 
-export type Restore = { readonly name: string; readonly startedMs: number } & (
+export type Restore = { readonly name: string; readonly startedMs: number } & RestoreState;
+
+export type RestoreState =
   | { readonly state: 'running' }
   | {
       readonly state: 'done';
@@ -75,6 +79,7 @@ export type Restore = { readonly name: string; readonly startedMs: number } & (
       readonly messages: number;
       readonly schedules: number;
       readonly isHeldBack: boolean;
+      /** The end of the backup, if the chosen moment is later. */
+      readonly completeUntil?: string;
     }
-  | { readonly state: 'failed' | 'unknown'; readonly message: string }
-);
+  | { readonly state: 'failed' | 'unknown'; readonly message: string };

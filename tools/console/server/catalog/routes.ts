@@ -25,10 +25,13 @@ const trimmed = v.pipe(v.string(), v.trim());
 const databaseBody = v.object({ name: trimmed, region: v.optional(trimmed) });
 const moveBody = v.object({ id: v.string(), group: trimmed });
 const idBody = v.object({ id: v.string() });
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const wholeNumber = `must be a whole number from 0 to ${Number.MAX_SAFE_INTEGER}`;
+const count = v.pipe(v.number(), v.safeInteger(wholeNumber), v.minValue(0, wholeNumber));
+const limit = v.exactOptional(count);
+const tokenMsMax = 100 * 365 * 86_400_000;
 const quotaBody = v.object({
   id: v.string(),
-  quota: v.object({ bytes: count, readsPerSecond: count, writesPerSecond: count }),
+  quota: v.object({ bytes: limit, readsPerSecond: limit, writesPerSecond: limit }),
 });
 const tokenBody = v.variant('kind', [
   v.object({ kind: v.literal('admin'), label: trimmed }),
@@ -37,7 +40,7 @@ const tokenBody = v.variant('kind', [
     database: trimmed,
     label: trimmed,
     prefixes: v.exactOptional(v.array(trimmed)),
-    expireInMs: v.exactOptional(count),
+    expireInMs: v.exactOptional(v.pipe(count, v.maxValue(tokenMsMax, 'must be at most 100 years'))),
   }),
 ]);
 

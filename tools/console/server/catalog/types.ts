@@ -6,7 +6,7 @@
  *   DELETE /api/catalog/databases   { id }
  *   GET    /api/catalog/groups      -> Groups
  *   POST   /api/catalog/moves       { id, group }
- *   POST   /api/catalog/quota       { id, quota: Quota }
+ *   POST   /api/catalog/quota       { id, quota: Partial<Quota> }; an absent limit stays as it is
  *   POST   /api/catalog/tokens      TokenRequest -> CreatedToken
  *   DELETE /api/catalog/tokens      { id }
  */

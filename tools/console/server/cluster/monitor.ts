@@ -140,7 +140,8 @@ export class ClusterMonitor {
     this.#log.record(this.#isCurrent ? this.#snapshot : undefined, state, statuses);
     this.#history.record(view.members, { atMs: state.atMs, monotonicMs });
     const { controls } = state;
-    const findings = state.findings.map((one) => (controls ? adviseUnderUp(one, controls) : one));
+    const findings =
+      state.findings?.map((one) => (controls ? adviseUnderUp(one, controls) : one)) ?? null;
     return { ...state, findings, events: this.#log.events };
   }
 

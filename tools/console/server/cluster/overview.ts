@@ -40,7 +40,7 @@ export const connecting: Overview = {
   toleratedFailures: -1,
   nodes: [],
   geography: null,
-  findings: [],
+  findings: null,
 };
 
 /** If no node responds, the members are those of `previous`. */

@@ -25,8 +25,8 @@ export type ClusterSnapshot = {
   readonly geography: GeographyView | null;
   /** Newest first. */
   readonly events: readonly ClusterEvent[];
-  /** Most urgent first. */
-  readonly findings: readonly ClusterFinding[];
+  /** Most urgent first. Null if no node could be examined. */
+  readonly findings: readonly ClusterFinding[] | null;
   readonly controls: ControlsState | null;
   /** Absent in a cluster of one group. The findings cover all groups, and the other fields the one that is shown. */
   readonly groups?: readonly {

@@ -9,6 +9,7 @@ import { isWrite } from '../guards.ts';
 import { readBody } from '../input.ts';
 import { isSameSecret, sessionMs } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
+import { probeToken } from './token-probe.ts';
 import type { LoginRequest, LoginResponse, SessionInfo } from './types.ts';
 
 declare module 'hono' {
@@ -27,7 +28,7 @@ export function sessionRoutes(
   options: { readonly sessions: Sessions; readonly secret: string; readonly version: string },
 ): Hono {
   const { sessions, version } = options;
-  const info = describeConsole(backend, version);
+  const isLimited = backend.target.kind === 'cluster' ? probeToken(backend.cluster()) : undefined;
   return new Hono()
     .post('/', async (c) => {
       const { secret } = await readBody(c, loginSchema, { bytesMax: loginBytesMax });
@@ -44,9 +45,11 @@ export function sessionRoutes(
         secure: (c.req.header('origin') ?? c.req.url).startsWith('https:'),
         maxAge: sessionMs / 1000,
       });
-      return c.json({ ...info, key: session.key } satisfies LoginResponse);
+      return c.json({ key: session.key } satisfies LoginResponse);
     })
-    .get('/', requireSession(sessions), (c) => c.json(info))
+    .get('/', requireSession(sessions), async (c) =>
+      c.json(describeConsole(backend, version, (await isLimited?.()) === true)),
+    )
     .delete('/', requireSession(sessions), (c) => {
       c.get('session').end();
       deleteCookie(c, cookieName(c), { path: cookiePath });
@@ -71,17 +74,17 @@ function cookieName(c: Context): string {
   return `kvorum-console-${new URL(c.req.url).port}`;
 }
 
-function describeConsole(backend: Backend, version: string): SessionInfo {
+function describeConsole(backend: Backend, version: string, isLimited: boolean): SessionInfo {
   const { target, defaultDatabase, controls } = backend;
-  const isCluster = target.kind === 'cluster';
+  const mayAdminister = target.kind === 'cluster' && !isLimited;
   return {
     version,
     target,
     database: defaultDatabase ?? null,
     capabilities: {
-      cluster: isCluster,
-      catalog: isCluster,
-      backups: isCluster,
+      cluster: mayAdminister,
+      catalog: mayAdminister,
+      backups: mayAdminister,
       controls: controls !== undefined,
     },
   };

@@ -9,7 +9,7 @@
 
 export type LoginRequest = { readonly secret: string };
 
-export type LoginResponse = SessionInfo & {
+export type LoginResponse = {
   /** Belongs in `localStorage`, which unlike a cookie is private to one port. */
   readonly key: string;
 };
@@ -26,7 +26,7 @@ export type Target =
   | { readonly kind: 'cluster'; readonly endpoints: readonly string[] }
   | { readonly kind: 'embedded'; readonly directory: string };
 
-/** What the target offers. The token may permit less, which requests report as `PERMISSION_DENIED`. */
+/** What the target offers to the token. Until a node has responded, the token counts as an admin's. */
 export type Capabilities = {
   readonly cluster: boolean;
   /** Databases, tokens and signing keys. */

@@ -1,37 +1,39 @@
 /** The state of continuous backup, what can be restored, and the latest restore. */
 import './backups.css';
-import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { Link } from 'wouter';
-import type { Backups, Continuous, GroupBackup, Restore } from '../../server/backups/types.ts';
-import { api, withQuery } from '../api/index.ts';
-import { Badge, Card, Copyable, EmptyState, Loaded, Notice } from '../components/index.ts';
-import { formatDateTime, formatDuration, PageHeader, plural } from '../components/index.ts';
-import { RelativeTime, sentence } from '../components/index.ts';
+import type { Backups, Continuous, GroupBackup } from '../../server/backups/types.ts';
+import { api, useReading } from '../api/index.ts';
+import { Badge, Card, Copyable, EmptyState, formatDuration, Notice } from '../components/index.ts';
+import { PageHeader, RelativeTime, sentence, Show, toast } from '../components/index.ts';
 import { RepositoryCards } from './repository.tsx';
+import { RestoreNotice } from './restore-notice.tsx';
 
 const refreshMs = 1000;
 
 export function BackupsPage(): ReactNode {
-  const query = useQuery({
+  const backups = useReading({
     queryKey: ['backups'],
     queryFn: async ({ signal }) => await api.get<Backups>('/backups', signal),
     refetchInterval: refreshMs,
   });
+  const dismiss = (): void =>
+    void api
+      .delete('/backups/restore')
+      .then(backups.refresh, (error: Error) => toast(error.message, 'danger'));
   return (
     <>
       <PageHeader
         title="Backups"
         description="A restore makes a new database, and overwrites nothing."
       />
-      <Loaded query={query}>
+      <Show reading={backups}>
         {({ source, continuous, groups, restore }) => (
           <>
-            {restore && <RestoreNotice restore={restore} />}
-            {continuous ? (
+            {restore && <RestoreNotice restore={restore} onDismiss={dismiss} />}
+            {continuous || groups.some(({ hasLeader }) => !hasLeader) ? (
               groups.map((group) => <GroupCard key={group.name} {...group} />)
             ) : (
-              <BackupIsOff />
+              <BackupIsOff source={source} />
             )}
             {source !== null && (
               <RepositoryCards
@@ -42,12 +44,12 @@ export function BackupsPage(): ReactNode {
             )}
           </>
         )}
-      </Loaded>
+      </Show>
     </>
   );
 }
 
-function BackupIsOff(): ReactNode {
+function BackupIsOff({ source }: Pick<Backups, 'source'>): ReactNode {
   return (
     <Card flush>
       <EmptyState
@@ -57,7 +59,14 @@ function BackupIsOff(): ReactNode {
         action={<Copyable text="kvorum backup start s3://BUCKET/PREFIX" />}
       >
         Replication does not undo a mistake. Back up to S3 or a shared directory, and you can go
-        back to any moment.
+        back to any moment.{' '}
+        {source === null ? (
+          'The console knows of no earlier backup.'
+        ) : (
+          <>
+            The earlier backups in <code>{source}</code> are below.
+          </>
+        )}
       </EmptyState>
     </Card>
   );
@@ -114,43 +123,5 @@ function Facts(props: Continuous): ReactNode {
         </div>
       ))}
     </dl>
-  );
-}
-
-function RestoreNotice({ restore }: { restore: Restore }): ReactNode {
-  const { name, startedMs } = restore;
-  if (restore.state === 'running') {
-    return (
-      <Notice tone="accent" title={`Restoring as ${name}.`}>
-        It began at {formatDateTime(startedMs)}. You can leave this page, but not stop the console.
-      </Notice>
-    );
-  }
-  if (restore.state === 'done') {
-    return (
-      <Notice tone="ok" title="Restored.">
-        {plural(restore.entries, 'entry', 'entries')} as of{' '}
-        {formatDateTime(Date.parse(restore.time))}.{' '}
-        {restore.isHeldBack && (
-          <>
-            The copy holds back {plural(restore.messages, 'queued message')} and{' '}
-            {plural(restore.schedules, 'schedule')}. To run these jobs:{' '}
-            <code>kvorum queue release --db {name}</code>.{' '}
-          </>
-        )}
-        <Link href={withQuery('/data', { db: name })}>Open {name}</Link>
-      </Notice>
-    );
-  }
-  const isUnknown = restore.state === 'unknown';
-  return (
-    <Notice
-      tone={isUnknown ? 'warning' : 'danger'}
-      title={
-        isUnknown ? `See under Databases whether ${name} exists.` : `${name} was not restored.`
-      }
-    >
-      {sentence(restore.message)}
-    </Notice>
   );
 }

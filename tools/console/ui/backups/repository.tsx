@@ -1,11 +1,10 @@
 /** What the backup's store holds. */
-import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { keepPreviousData } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import type { ClusterBackups, FullBackup, Repository, Span } from '../../server/backups/types.ts';
-import { api } from '../api/index.ts';
-import { Badge, Button, Card, EmptyState, Loaded, Table } from '../components/index.ts';
-import { formatBytes, formatDateTime } from '../components/index.ts';
+import { api, useReading } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, Show, Table } from '../components/index.ts';
+import { formatBytes, formatDateTime, useOpenDialog } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { RestoreDialog } from './restore-dialog.tsx';
 import type { RestoreStart } from './restore-dialog.tsx';
@@ -17,37 +16,38 @@ const fullsMax = 50;
 type Props = { source: string; lastFullMs: number | null; isBusy: boolean };
 
 export function RepositoryCards({ source, lastFullMs, isBusy }: Props): ReactNode {
-  const [start, setStart] = useState<RestoreStart>();
-  const query = useQuery({
+  const open = useOpenDialog();
+  const restore = (start: RestoreStart): void =>
+    open((onClose) => <RestoreDialog start={start} onClose={onClose} />);
+  const repository = useReading({
     queryKey: ['repository', source, lastFullMs],
     queryFn: async ({ signal }) => await api.get<Repository>('/backups/repository', signal),
     refetchInterval: refreshMs,
+    patienceMs: refreshMs,
+    placeholderData: keepPreviousData,
   });
   return (
-    <>
-      <Loaded query={query}>
-        {({ clusters }) =>
-          clusters.length === 0 ? (
-            <Card flush>
-              <EmptyState icon="backup" title="The console sees no backup yet">
-                It looks in <code>{source}</code>. If that is a directory of other machines, start
-                it with <code>--backup-source</code>.
-              </EmptyState>
-            </Card>
-          ) : (
-            clusters.map((cluster) => (
-              <ClusterCards
-                key={cluster.clusterId}
-                cluster={cluster}
-                suffix={suffixOf(cluster, clusters)}
-                onRestore={isBusy ? undefined : setStart}
-              />
-            ))
-          )
-        }
-      </Loaded>
-      {start && <RestoreDialog start={start} onClose={() => setStart(undefined)} />}
-    </>
+    <Show reading={repository}>
+      {({ clusters }) =>
+        clusters.length === 0 ? (
+          <Card flush>
+            <EmptyState icon="backup" title="The console sees no backup yet">
+              It looks in <code>{source}</code>. If that is a directory of other machines,
+              <code>kvorum help console</code> shows how to name another place.
+            </EmptyState>
+          </Card>
+        ) : (
+          clusters.map((cluster) => (
+            <ClusterCards
+              key={cluster.clusterId}
+              cluster={cluster}
+              suffix={suffixOf(cluster, clusters)}
+              onRestore={isBusy ? undefined : restore}
+            />
+          ))
+        )
+      }
+    </Show>
   );
 }
 

@@ -1,11 +1,15 @@
+/** The form of a restore. It stays open while the restore runs, so that a refusal appears beside its cause. */
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { useId, useState } from 'react';
+import { useEffect, useEffectEvent, useId, useState } from 'react';
 import type { ReactNode } from 'react';
-import type { FullBackup, RestoreRequest } from '../../server/backups/types.ts';
-import { api } from '../api/index.ts';
+import type { Backups, FullBackup, RestoreRequest } from '../../server/backups/types.ts';
+import { api, hasData, useReading } from '../api/index.ts';
 import { nameHint } from '../catalog/database-dialogs.tsx';
-import { useDatabaseNames } from '../data/database-select.tsx';
-import { formatDateTime, FormDialog, TextField } from '../components/index.ts';
+import { useNames } from '../catalog/use-catalog.ts';
+import { Button, Dialog, formatDateTime, Show, TextField } from '../components/index.ts';
+import { RestoreNotice } from './restore-notice.tsx';
+
+const pollMs = 500;
 
 /** Without `full`, the user chooses the moment. */
 export type RestoreStart = {
@@ -20,24 +24,62 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
   const client = useQueryClient();
   const namesId = useId();
   const [typed, setTyped] = useState<string>();
-  const found = useDatabaseNames(typed?.slice(0, 64) ?? group ?? '');
-  const names = found.names.filter((_, at) => group === undefined || found.groups?.[at] === group);
+  const names = useNames(typed?.slice(0, 64) ?? group ?? '')
+    .filter((each) => group === undefined || each.group === group)
+    .map(({ name }) => name);
   const database =
     typed ?? full?.database ?? (names.includes('default') ? undefined : names[0]) ?? 'default';
   const [name, setName] = useState('');
   const [moment, setMoment] = useState('');
-  const restore = useMutation({
+  const start = useMutation({
     mutationFn: async () => {
+      // The suggestion would change when the list gets the new database.
+      setTyped(database);
       const at = full?.versionstamp ?? (moment === '' ? null : new Date(moment).toISOString());
       const body: RestoreRequest = { clusterId, database, name, at };
       await api.post('/backups/restore', body);
     },
-    onSuccess: onClose,
     onSettled: () => void client.invalidateQueries({ queryKey: ['backups'] }),
   });
+  const progress = useReading<Backups['restore']>({
+    queryKey: ['restore', start.submittedAt],
+    queryFn: async ({ signal }) => await api.get('/backups/restore', signal),
+    enabled: start.isSuccess,
+    refetchInterval: ({ state: { data } }) =>
+      (data === undefined || data?.state === 'running') && pollMs,
+  });
+  const state = hasData(progress) ? progress.data?.state : 'running';
+  const isRunning = start.isPending || (start.isSuccess && state === 'running');
+  const close = useEffectEvent(onClose);
+  useEffect(() => {
+    if (state === 'done') close();
+  }, [state]);
+  const isFilled = name !== '' || moment !== '' || typed !== undefined;
   const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
   return (
-    <FormDialog title="Restore a database" action="Restore" submit={restore} onClose={onClose}>
+    <Dialog
+      title="Restore a database"
+      loss={isFilled && !isRunning ? 'What you have entered is not saved.' : undefined}
+      error={start.error}
+      outcome={
+        start.isSuccess && (
+          <Show reading={progress}>
+            {(restore) => restore && <RestoreNotice restore={restore} />}
+          </Show>
+        )
+      }
+      isBusy={isRunning}
+      onSubmit={async () => await start.mutateAsync()}
+      onClose={onClose}
+      footer={
+        <>
+          <Button onClick={onClose}>{isRunning ? 'Close' : 'Cancel'}</Button>
+          <Button type="submit" variant="primary" busy={isRunning}>
+            Restore
+          </Button>
+        </>
+      }
+    >
       {full ? (
         <p>From the full backup of {formatDateTime(Date.parse(full.savedAt))}.</p>
       ) : (
@@ -46,6 +88,8 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
           hint={`In the time zone ${zone}. Leave it empty for the newest commit.`}
           type="datetime-local"
           step={1}
+          min="2000-01-01T00:00"
+          max="2999-12-31T00:00"
           value={moment}
           onChange={setMoment}
         />
@@ -74,6 +118,6 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
         value={name}
         onChange={setName}
       />
-    </FormDialog>
+    </Dialog>
   );
 }

@@ -1,12 +1,11 @@
 /** The databases of the cluster, and its tokens. */
 import './catalog.css';
-import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { DatabaseInfo, TokenInfo, TokenPage } from '../../server/catalog/types.ts';
 import type { Page } from '../../server/types.ts';
-import { withQuery } from '../api/index.ts';
-import { Badge, Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
+import { hasData, withQuery } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, formatDateTime, Show } from '../components/index.ts';
 import {
   formatBytes,
   formatCount,
@@ -15,16 +14,15 @@ import {
   PageHeader,
   Table,
 } from '../components/index.ts';
-import { Pager, SearchBox, type Column } from '../components/index.ts';
+import { Pager, SearchBox, useOpenDialog, type Column } from '../components/index.ts';
 import { urlsOf, useAddresses } from '../connect/addresses.ts';
 import { ConnectDialog } from '../connect/connect.tsx';
-import { useDatabaseNames } from '../data/database-select.tsx';
 import { Visible } from '../data/text.tsx';
 import { DropDatabaseDialog, NewDatabaseDialog } from './database-dialogs.tsx';
 import { GroupCards, MoveDialog } from './groups.tsx';
 import { describeResults, QuotaDialog } from './quota-dialog.tsx';
 import { accessNames, NewTokenDialog, RevokeTokenDialog } from './token-dialogs.tsx';
-import { useCatalogPage, type Listed } from './use-catalog.ts';
+import { useCatalogPage, useNames, type Listed } from './use-catalog.ts';
 
 type Task =
   | { readonly kind: 'new database' }
@@ -37,44 +35,41 @@ type Props = { onTask: (task: Task) => void };
 export function CatalogPage(): ReactNode {
   const databases = useCatalogPage<Page<DatabaseInfo>>('databases');
   const tokens = useCatalogPage<TokenPage>('tokens');
-  const hasAdminToken = tokens.query.data?.hasAdminToken;
-  const [task, setTask] = useState<Task>();
+  // The first admin token may lock this console out, so an old response proves nothing.
+  const lacksAdminToken = tokens.reading.state === 'current' && !tokens.reading.data.hasAdminToken;
   // A search may leave no row that shows a group.
   const hasGroups =
-    useDatabaseNames('').groups?.some(Boolean) === true ||
-    databases.query.data?.rows.some(isInGroup) === true;
-  const onClose = (): void => setTask(undefined);
+    useNames('').some(({ group }) => group !== undefined) ||
+    (hasData(databases.reading) && databases.reading.data.rows.some(isInGroup));
+  const open = useOpenDialog();
+  const onTask = (task: Task): void =>
+    open((onClose) => {
+      if (task.kind === 'new database')
+        return <NewDatabaseDialog hasGroups={hasGroups} onClose={onClose} />;
+      if (task.kind === 'new token')
+        return <NewTokenDialog {...task} hasAdminToken={!lacksAdminToken} onClose={onClose} />;
+      if (task.kind === 'revoke') return <RevokeTokenDialog {...task} onClose={onClose} />;
+      if (task.kind === 'move') return <MoveDialog {...task} onClose={onClose} />;
+      if (task.kind === 'drop') return <DropDatabaseDialog {...task} onClose={onClose} />;
+      if (task.kind === 'quota') return <QuotaDialog {...task} onClose={onClose} />;
+      const onNewToken = (): void =>
+        onTask({ kind: 'new token', initialDatabase: task.database.name });
+      return <ConnectDialog {...task} onNewToken={onNewToken} onClose={onClose} />;
+    });
   return (
     <>
       <PageHeader
         title="Databases"
         description="Each database has its own keys, queues and tokens."
       />
-      {hasAdminToken === false && (
+      {lacksAdminToken && (
         <Notice title="There is no admin token.">
           Any program on the nodes' machines may have full access.
         </Notice>
       )}
-      <Databases {...databases} onTask={setTask} />
+      <Databases {...databases} onTask={onTask} />
       {hasGroups && <GroupCards />}
-      {databases.query.data && <Tokens {...tokens} onTask={setTask} />}
-      {task?.kind === 'new database' && (
-        <NewDatabaseDialog hasGroups={hasGroups} onClose={onClose} />
-      )}
-      {task?.kind === 'connect' && (
-        <ConnectDialog
-          {...task}
-          onNewToken={() => setTask({ kind: 'new token', initialDatabase: task.database.name })}
-          onClose={onClose}
-        />
-      )}
-      {task?.kind === 'move' && <MoveDialog {...task} onClose={onClose} />}
-      {task?.kind === 'drop' && <DropDatabaseDialog {...task} onClose={onClose} />}
-      {task?.kind === 'quota' && <QuotaDialog {...task} onClose={onClose} />}
-      {task?.kind === 'new token' && (
-        <NewTokenDialog {...task} hasAdminToken={hasAdminToken === true} onClose={onClose} />
-      )}
-      {task?.kind === 'revoke' && <RevokeTokenDialog {...task} onClose={onClose} />}
+      {hasData(databases.reading) && <Tokens {...tokens} onTask={onTask} />}
     </>
   );
 }
@@ -99,11 +94,17 @@ const createdColumn: Column<{ createdMs: number }> = {
 
 function countColumn(
   header: string,
-  read: (usage: NonNullable<DatabaseInfo['usage']>) => number | undefined,
+  count: 'reads' | 'writes' | 'messages',
+  limit?: 'readsPerSecond' | 'writesPerSecond',
 ): Column<DatabaseInfo> {
-  const render = ({ usage }: DatabaseInfo): string => {
-    const count = usage && read(usage);
-    return count === undefined ? '–' : formatCount(count);
+  const render = ({ usage, quota }: DatabaseInfo): ReactNode => {
+    const perSecond = (limit && quota?.[limit]) ?? 0;
+    return (
+      <>
+        {usage ? formatCount(usage[count]) : '–'}
+        {perSecond > 0 && <div className="database-limit">limit {formatCount(perSecond)}/s</div>}
+      </>
+    );
   };
   return { header, numeric: true, render };
 }
@@ -207,16 +208,20 @@ function Actions({ database, onTask }: ActionProps): ReactNode {
   );
 }
 
-function Databases({ query, paging, onTask }: Props & Listed<Page<DatabaseInfo>>): ReactNode {
-  const addresses = useAddresses().data;
+function Databases({ reading, paging, onTask }: Props & Listed<Page<DatabaseInfo>>): ReactNode {
+  const addresses = useAddresses();
+  const isPrevious = hasData(reading) && reading.isPrevious;
   const columns: Column<DatabaseInfo>[] = [
     {
       header: 'Name',
       render: (database) => (
-        <Name database={database} url={addresses && urlsOf(database, addresses)[0]} />
+        <Name
+          database={database}
+          url={hasData(addresses) ? urlsOf(database, addresses.data)[0] : undefined}
+        />
       ),
     },
-    ...(query.data?.rows.some(isInGroup) === true ? [groupColumn] : []),
+    ...(hasData(reading) && reading.data.rows.some(isInGroup) ? [groupColumn] : []),
     createdColumn,
     {
       header: 'Entries',
@@ -225,9 +230,9 @@ function Databases({ query, paging, onTask }: Props & Listed<Page<DatabaseInfo>>
         each.usage?.size ? about(each) + formatCount(each.usage.size.entries) : '–',
     },
     { header: 'Size', numeric: true, render: (database) => <Size database={database} /> },
-    countColumn('Reads', ({ reads }) => reads),
-    countColumn('Writes', ({ writes }) => writes),
-    countColumn('Messages', ({ messages }) => messages),
+    countColumn('Reads', 'reads', 'readsPerSecond'),
+    countColumn('Writes', 'writes', 'writesPerSecond'),
+    countColumn('Messages', 'messages'),
     { header: 'Tokens', numeric: true, render: (database) => <TokenCount {...database} /> },
     {
       header: 'Actions',
@@ -246,7 +251,7 @@ function Databases({ query, paging, onTask }: Props & Listed<Page<DatabaseInfo>>
   );
   return (
     <Card title="Databases" flush actions={actions}>
-      <Loaded query={query}>
+      <Show reading={reading}>
         {({ rows, next }) => (
           <div className="database-list">
             <Pager
@@ -254,17 +259,17 @@ function Databases({ query, paging, onTask }: Props & Listed<Page<DatabaseInfo>>
               paging={paging}
               rowCount={rows.length}
               next={next}
-              isLoading={query.isPlaceholderData}
+              isLoading={isPrevious}
             />
             <Table label="Databases" columns={columns} rows={rows} rowKey={({ id }) => id} />
           </div>
         )}
-      </Loaded>
+      </Show>
     </Card>
   );
 }
 
-function Tokens({ query, paging, onTask }: Props & Listed<TokenPage>): ReactNode {
+function Tokens({ reading, paging, onTask }: Props & Listed<TokenPage>): ReactNode {
   const columns: Column<TokenInfo>[] = [
     { header: 'Label', render: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
     {
@@ -321,11 +326,11 @@ function Tokens({ query, paging, onTask }: Props & Listed<TokenPage>): ReactNode
       </Button>
     </>
   );
-  const isUnfiltered =
-    paging.place.search === '' && paging.starts.length === 0 && !query.isPlaceholderData;
+  const isPrevious = hasData(reading) && reading.isPrevious;
+  const isUnfiltered = paging.place.search === '' && paging.starts.length === 0 && !isPrevious;
   return (
     <Card title="Tokens" flush actions={actions}>
-      <Loaded query={query}>
+      <Show reading={reading}>
         {({ rows, next }) => {
           if (rows.length === 0 && isUnfiltered)
             return (
@@ -343,13 +348,13 @@ function Tokens({ query, paging, onTask }: Props & Listed<TokenPage>): ReactNode
                 paging={paging}
                 rowCount={rows.length}
                 next={next}
-                isLoading={query.isPlaceholderData}
+                isLoading={isPrevious}
               />
               <Table label="Tokens" columns={columns} rows={sorted} rowKey={({ id }) => id} />
             </>
           );
         }}
-      </Loaded>
+      </Show>
     </Card>
   );
 }

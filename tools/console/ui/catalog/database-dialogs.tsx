@@ -1,6 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
+import { navigate } from 'wouter/use-browser-location';
 import type { DatabaseInfo } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
 import { ConfirmDialog, FormDialog, plural, TextField, toast } from '../components/index.ts';
@@ -37,10 +38,13 @@ export function NewDatabaseDialog({
 type DropProps = { database: DatabaseInfo; onClose: () => void };
 
 export function DropDatabaseDialog({ database, onClose }: DropProps): ReactNode {
-  const { id, name, tokenCount = 0 } = database;
+  const { id, name, tokenCount = 0, issuerCount = 0 } = database;
   const refresh = useCatalogRefresh();
   const drop = async (): Promise<void> => {
     await api.delete('/catalog/databases', { id }).finally(refresh);
+    // The menu takes the chosen database from the address.
+    if (new URLSearchParams(location.search).get('db') === name)
+      navigate(location.pathname, { replace: true });
     toast('Database dropped');
   };
   return (
@@ -53,7 +57,8 @@ export function DropDatabaseDialog({ database, onClose }: DropProps): ReactNode 
       onClose={onClose}
     >
       <p>
-        This permanently deletes all its entries and messages, and {plural(tokenCount, 'token')}.
+        This permanently deletes all its entries, indexes, queued messages, schedules and signing
+        keys, with {plural(tokenCount, 'token')} and {plural(issuerCount, 'issuer')}.
       </p>
     </ConfirmDialog>
   );

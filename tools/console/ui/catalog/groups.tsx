@@ -1,12 +1,12 @@
 /** The Raft groups of a cluster that has several, and the moves between them. */
-import { useMutation, useQuery } from '@tanstack/react-query';
-import type { UseQueryResult } from '@tanstack/react-query';
+import { useMutation } from '@tanstack/react-query';
 import { useEffect, useEffectEvent, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { DatabaseInfo, Groups } from '../../server/catalog/types.ts';
-import { api } from '../api/index.ts';
+import { api, hasData, useReading } from '../api/index.ts';
+import type { Reading } from '../api/index.ts';
 import { Badge, Card, Field, formatBytes, formatCount, FormDialog } from '../components/index.ts';
-import { formatDuration, Loaded, Notice, sentence, Table, toast } from '../components/index.ts';
+import { formatDuration, Notice, sentence, Show, Table, toast } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { useCatalogRefresh } from './use-catalog.ts';
 
@@ -17,11 +17,13 @@ const refreshMs = 1000;
 /** Of each list of databases or moves. */
 const shownMax = 20;
 
-function useGroups(): UseQueryResult<Groups> {
-  return useQuery({
+function useGroups(): Reading<Groups> {
+  return useReading({
     queryKey: ['groups'],
     queryFn: async ({ signal }) => await api.get<Groups>('/catalog/groups', signal),
     refetchInterval: refreshMs,
+    // The response waits for a group that is down.
+    patienceMs: 10_000,
   });
 }
 
@@ -85,15 +87,17 @@ function listSome(names: readonly string[]): string {
 }
 
 export function GroupCards(): ReactNode {
-  const query = useGroups();
+  const reading = useGroups();
   // The list of databases is polled more slowly, and would show the old group for a while.
-  const counts = query.data?.groups.map(({ databases }) => databases).join();
+  const counts = hasData(reading)
+    ? reading.data.groups.map(({ databases }) => databases).join()
+    : undefined;
   const refresh = useEffectEvent(useCatalogRefresh());
   useEffect(() => {
     if (counts !== undefined) refresh();
   }, [counts]);
   return (
-    <Loaded query={query}>
+    <Show reading={reading}>
       {({ groups, moves, plan, balancerOn, ownerless, misplaced }) => (
         <>
           {ownerless.length > 0 && (
@@ -153,25 +157,28 @@ export function GroupCards(): ReactNode {
           </Card>
         </>
       )}
-    </Loaded>
+    </Show>
   );
 }
 
 type ChoiceProps = { value: string; onChange: (value: string) => void };
 
 export function RegionField({ value, onChange }: ChoiceProps): ReactNode {
-  const regions = new Set(useGroups().data?.groups.flatMap(({ region }) => region || []));
   return (
-    <Field label="Region" hint="Its data stays in groups whose nodes are all there.">
-      {(control) => (
-        <select {...control} value={value} onChange={(event) => onChange(event.target.value)}>
-          <option value="">Any</option>
-          {[...regions].map((region) => (
-            <option key={region}>{region}</option>
-          ))}
-        </select>
+    <Show reading={useGroups()}>
+      {({ groups }) => (
+        <Field label="Region" hint="Its data stays in groups whose nodes are all there.">
+          {(control) => (
+            <select {...control} value={value} onChange={(event) => onChange(event.target.value)}>
+              <option value="">Any</option>
+              {[...new Set(groups.flatMap(({ region }) => region || []))].map((region) => (
+                <option key={region}>{region}</option>
+              ))}
+            </select>
+          )}
+        </Field>
       )}
-    </Field>
+    </Show>
   );
 }
 
@@ -182,15 +189,9 @@ export function MoveDialog({
   database: DatabaseInfo;
   onClose: () => void;
 }): ReactNode {
-  const { id, name, region, group: from } = database;
-  const { groups = [], moves = [] } = useGroups().data ?? {};
+  const { id, name, group: from } = database;
+  const reading = useGroups();
   const [group, setGroup] = useState('');
-  const isMoving = moves.some((move) => move.database === name);
-  const targets = groups.filter((each) =>
-    isMoving
-      ? each.name === from
-      : each.name !== from && each.state === 'active' && (region ?? each.region) === each.region,
-  );
   const move = useMutation({
     mutationFn: async () => await api.post('/catalog/moves', { id, group }),
     onSuccess: () => {
@@ -199,28 +200,47 @@ export function MoveDialog({
     },
     onSettled: useCatalogRefresh(),
   });
+  return (
+    <FormDialog title={`Move ${name}`} action="Move" submit={move} onClose={onClose}>
+      <Show reading={reading}>
+        {(overview) => (
+          <TargetField {...{ database, overview }} value={group} onChange={setGroup} />
+        )}
+      </Show>
+    </FormDialog>
+  );
+}
+
+type TargetProps = ChoiceProps & { database: DatabaseInfo; overview: Groups };
+
+function TargetField({ database, overview, value, onChange }: TargetProps): ReactNode {
+  const { name, region, group: from } = database;
+  const isMoving = overview.moves.some((move) => move.database === name);
+  const targets = overview.groups.filter((each) =>
+    isMoving
+      ? each.name === from
+      : each.name !== from && each.state === 'active' && (region ?? each.region) === each.region,
+  );
   const hint = isMoving
     ? 'It is moving. Choose its present group to cancel that.'
     : 'Its clients go on, and wait briefly at the switch.';
   return (
-    <FormDialog title={`Move ${name}`} action="Move" submit={move} onClose={onClose}>
-      <Field label="To group" hint={hint}>
-        {(control) => (
-          <select
-            {...control}
-            required
-            value={group}
-            onChange={(event) => setGroup(event.target.value)}
-          >
-            <option value="">
-              {targets.length === 0 ? 'No other group can take it' : 'Choose a group'}
-            </option>
-            {targets.map((each) => (
-              <option key={each.name}>{each.name}</option>
-            ))}
-          </select>
-        )}
-      </Field>
-    </FormDialog>
+    <Field label="To group" hint={hint}>
+      {(control) => (
+        <select
+          {...control}
+          required
+          value={value}
+          onChange={(event) => onChange(event.target.value)}
+        >
+          <option value="">
+            {targets.length === 0 ? 'No other group can take it' : 'Choose a group'}
+          </option>
+          {targets.map((each) => (
+            <option key={each.name}>{each.name}</option>
+          ))}
+        </select>
+      )}
+    </Field>
   );
 }

@@ -1,12 +1,13 @@
 import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { DatabaseInfo } from '../../server/catalog/types.ts';
 import { api } from '../api/index.ts';
-import { formatBytes, FormDialog, TextField, toast } from '../components/index.ts';
+import { formatBytes, FormDialog, TextField, toast, useDraft } from '../components/index.ts';
+import { formatMib, mib } from '../components/index.ts';
 import { useCatalogRefresh } from './use-catalog.ts';
 
-const mib = 1024 * 1024;
+/** The browser refuses more, in its own words. In bytes, this many MiB are still an exact number. */
+const limitMax = 1_000_000_000;
 
 type Props = { database: DatabaseInfo; onClose: () => void };
 
@@ -16,53 +17,54 @@ export function describeResults({ usage, resultAllowance }: DatabaseInfo): strin
   return `Stored results of idempotency keys: backend ${formatBytes(resultBytes - userResultBytes)}${of}, users ${formatBytes(userResultBytes)}${of}.`;
 }
 
-/** An empty field is sent as 0, which means no limit. */
+/** An emptied field is sent as 0, which means no limit. */
 export function QuotaDialog({ database, onClose }: Props): ReactNode {
   const { id, name, quota } = database;
-  const [size, setSize] = useState(String((quota?.bytes ?? 0) / mib || ''));
-  const [reads, setReads] = useState(String(quota?.readsPerSecond || ''));
-  const [writes, setWrites] = useState(String(quota?.writesPerSecond || ''));
+  const draft = useDraft({
+    size: quota?.bytes ? formatMib(quota.bytes) : '',
+    reads: String(quota?.readsPerSecond || ''),
+    writes: String(quota?.writesPerSecond || ''),
+  });
   const save = useMutation({
-    mutationFn: async () =>
-      await api.post('/catalog/quota', {
-        id,
-        quota: {
-          bytes: Math.round(Number(size) * mib),
-          readsPerSecond: Number(reads),
-          writesPerSecond: Number(writes),
-        },
-      }),
-    onSuccess: () => {
+    mutationFn: async () => {
+      const { size, reads, writes } = draft.changes;
+      const bytes = Math.round(Number(size) * mib);
+      if (size !== '' && bytes === 0)
+        throw new Error('The size is less than one byte. For no limit, leave the field empty.');
+      const changes = {
+        ...(size !== undefined && { bytes }),
+        ...(reads !== undefined && { readsPerSecond: Number(reads) }),
+        ...(writes !== undefined && { writesPerSecond: Number(writes) }),
+      };
+      if (Object.keys(changes).length === 0) return;
+      await api.post('/catalog/quota', { id, quota: changes });
       toast('Limits saved');
-      onClose();
     },
+    onSuccess: onClose,
     onSettled: useCatalogRefresh(),
   });
-  const field = { type: 'number', min: 1, placeholder: 'No limit' };
+  const field = { type: 'number', min: 1, max: limitMax, placeholder: 'No limit' };
   return (
     <FormDialog title={`Limits of ${name}`} action="Save" submit={save} onClose={onClose}>
       <TextField
         {...field}
+        {...draft.field('size')}
         label="Size in MiB"
         hint="At this size, reads and deletes still work."
-        min={1 / mib}
+        min={0}
         step="any"
-        value={size}
-        onChange={setSize}
       />
       <TextField
         {...field}
+        {...draft.field('reads')}
         label="Reads per second"
         hint="Keys looked up and entries listed, on each node."
-        value={reads}
-        onChange={setReads}
       />
       <TextField
         {...field}
+        {...draft.field('writes')}
         label="Writes per second"
         hint="Mutations and messages, in the whole cluster."
-        value={writes}
-        onChange={setWrites}
       />
       <p className="muted">{describeResults(database)}</p>
     </FormDialog>

@@ -7,11 +7,15 @@ import { Button, ConfirmDialog, Copyable, Dialog, Field, FormDialog } from '../c
 import { Notice, TextField, toast } from '../components/index.ts';
 import type { Destination } from '../connect/addresses.ts';
 import { Instructions } from '../connect/connect.tsx';
-import { useCatalogRefresh } from './use-catalog.ts';
-import { DatabasePicker, useDatabaseNames } from '../data/database-select.tsx';
+import { useCatalogRefresh, useNames } from './use-catalog.ts';
+import { DatabasePicker } from '../data/database-select.tsx';
+import { Visible } from '../data/text.tsx';
 
 export const accessNames = { full: 'Read and write', readOnly: 'Read only', admin: 'Admin' };
 const kinds: readonly TokenKind[] = ['full', 'readOnly', 'admin'];
+
+/** A hundred years. */
+const hoursMax = 876_000;
 
 type Created = CreatedToken & { kind: TokenKind; database: Destination };
 type NewProps = { hasAdminToken: boolean; initialDatabase?: string; onClose: () => void };
@@ -27,8 +31,7 @@ export function NewTokenDialog({
   const [prefixes, setPrefixes] = useState('');
   const [hours, setHours] = useState('');
   const name = kind === 'admin' ? 'default' : database;
-  const { names, groups } = useDatabaseNames(name);
-  const group = groups?.[names.indexOf(name)];
+  const group = useNames(name).find((each) => each.name === name)?.group;
   const create = useMutation({
     mutationFn: async (): Promise<Created> => {
       const created = await api.post<CreatedToken>('/catalog/tokens', {
@@ -102,6 +105,7 @@ export function NewTokenDialog({
             label="Expires in hours"
             type="number"
             min={0.01}
+            max={hoursMax}
             step="any"
             placeholder="Never"
             value={hours}
@@ -130,7 +134,8 @@ function CreatedDialog({
     <Dialog
       title="Token created"
       wide
-      guarded
+      {...(kind !== 'admin' && { db: database.name })}
+      loss="The token cannot be shown again."
       onClose={onClose}
       footer={<Button onClick={onClose}>Done</Button>}
     >
@@ -151,7 +156,8 @@ function CreatedDialog({
 
 type RevokeProps = { token: TokenInfo; onClose: () => void };
 
-export function RevokeTokenDialog({ token: { id }, onClose }: RevokeProps): ReactNode {
+export function RevokeTokenDialog({ token, onClose }: RevokeProps): ReactNode {
+  const { id, label, kind, database } = token;
   const refresh = useCatalogRefresh();
   const revoke = async (): Promise<void> => {
     await api.delete('/catalog/tokens', { id }).finally(refresh);
@@ -160,14 +166,23 @@ export function RevokeTokenDialog({ token: { id }, onClose }: RevokeProps): Reac
   return (
     <ConfirmDialog
       title="Revoke this token?"
+      {...(database !== undefined && { db: database })}
       action="Revoke token"
       danger
       onConfirm={revoke}
       onClose={onClose}
     >
       <p>
-        Whatever uses the token <code>{id}</code> loses its access at once. That includes this
-        console, if the token is its own.
+        Whatever uses the {kind === 'admin' && 'admin '}token{' '}
+        {label !== '' && (
+          <>
+            <strong>
+              <Visible text={label} />
+            </strong>{' '}
+          </>
+        )}
+        (<code>{id}</code>) loses its access at once. That includes this console, if the token is
+        its own.
       </p>
     </ConfirmDialog>
   );

@@ -2,8 +2,10 @@ import './cluster.css';
 import './regions.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
+import { navigate, useSearch } from 'wouter/use-browser-location';
 import type { ClusterHealth, ClusterSnapshot, Sample } from '../../server/cluster/types.ts';
 import { useEventStream, withQuery } from '../api/index.ts';
+import type { Reading } from '../api/index.ts';
 import {
   Badge,
   Button,
@@ -12,10 +14,10 @@ import {
   ErrorState,
   formatClock,
   Loading,
-  Notice,
   PageHeader,
   plural,
   sentence,
+  Show,
 } from '../components/index.ts';
 import type { Tone } from '../components/index.ts';
 import { Charts } from './charts.tsx';
@@ -38,7 +40,10 @@ const healths: Readonly<Record<ClusterHealth, { label: string; tone: Tone }>> = 
 const regionsBesideEventsMax = 3;
 
 export function ClusterPage(): ReactNode {
-  const [group, setGroup] = useState<string>();
+  const search = new URLSearchParams(useSearch());
+  const group = search.get('group') ?? undefined;
+  const setGroup = (name: string): void =>
+    navigate(withQuery('/cluster', { db: search.get('db'), group: name }));
   const { snapshot, samples, error } = useCluster(group);
   const groups = !error && snapshot?.groups && (
     <GroupChoice groups={snapshot.groups} onChoose={setGroup} />
@@ -61,6 +66,16 @@ export function ClusterPage(): ReactNode {
   }
   const { controls, leader, findings } = snapshot;
   const shown = snapshot.groups?.find(({ isShown }) => isShown)?.name;
+  // The stream reconnects by itself.
+  const shared = {
+    data: snapshot,
+    atMs: snapshot.atMs,
+    isPrevious: false,
+    refresh: () => undefined,
+  };
+  const reading: Reading<ClusterSnapshot> = error
+    ? { ...shared, state: 'old', error }
+    : { ...shared, state: 'current' };
   const regionCount = snapshot.geography?.regions.length ?? 0;
   const { label, tone } = error
     ? ({ label: 'Not live', tone: 'neutral' } as const)
@@ -89,20 +104,23 @@ export function ClusterPage(): ReactNode {
         {controls && !error && <ClusterControls controls={controls} leader={leader} />}
       </PageHeader>
       {groups}
-      {error && <Notice tone="warning">{error.message}</Notice>}
-      <div className={error ? 'stack is-stale' : 'stack'}>
-        <div className={regionCount > regionsBesideEventsMax ? 'overview is-wide' : 'overview'}>
-          <Replication
-            key={shown}
-            snapshot={error ? { ...snapshot, controls: null } : snapshot}
-            latest={error ? undefined : samples.at(-1)}
-          />
-          <Events events={snapshot.events} />
-        </div>
-        <Charts samples={samples} />
-        <NodeTable snapshot={snapshot} />
-        <Findings findings={findings} />
-      </div>
+      <Show reading={reading}>
+        {() => (
+          <div className={error ? 'stack is-stale' : 'stack'}>
+            <div className={regionCount > regionsBesideEventsMax ? 'overview is-wide' : 'overview'}>
+              <Replication
+                key={shown}
+                snapshot={error ? { ...snapshot, controls: null } : snapshot}
+                latest={error ? undefined : samples.at(-1)}
+              />
+              <Events events={snapshot.events} />
+            </div>
+            <Charts samples={samples} />
+            <NodeTable snapshot={snapshot} />
+            <Findings findings={error && findings?.length === 0 ? null : findings} />
+          </div>
+        )}
+      </Show>
     </>
   );
 }
@@ -224,6 +242,8 @@ function NoNodes({ snapshot }: { snapshot: ClusterSnapshot | undefined }): React
 
 /** Five minutes. */
 const samplesMax = 300;
+/** The server sends two snapshots a second. */
+const silentMs = 8000;
 
 type LiveCluster = {
   snapshot: ClusterSnapshot | undefined;
@@ -237,10 +257,14 @@ function useCluster(group: string | undefined): LiveCluster {
   const [snapshot, setSnapshot] = useState<ClusterSnapshot>();
   const [samples, setSamples] = useState<readonly Sample[]>([]);
   const path = withQuery('/cluster/live', { group });
-  const { error } = useEventStream<ClusterSnapshot | Sample | Sample[]>(path, (data) => {
-    if (Array.isArray(data)) setSamples(data.slice(-samplesMax));
-    else if ('health' in data) setSnapshot(data);
-    else setSamples((earlier) => [...earlier, data].slice(-samplesMax));
-  });
+  const { error } = useEventStream<ClusterSnapshot | Sample | Sample[]>(
+    path,
+    (data) => {
+      if (Array.isArray(data)) setSamples(data.slice(-samplesMax));
+      else if ('health' in data) setSnapshot(data);
+      else setSamples((earlier) => [...earlier, data].slice(-samplesMax));
+    },
+    silentMs,
+  );
   return { snapshot, samples, error };
 }

@@ -8,20 +8,24 @@ const severities = {
   info: { label: 'Note', tone: 'neutral' },
 } as const;
 
-type FindingsProps = { findings: readonly ClusterFinding[] };
+type FindingsProps = { findings: readonly ClusterFinding[] | null };
 
 export function Findings({ findings }: FindingsProps): ReactNode {
   // Not the message, whose numbers change while its button has the focus.
-  const keys = findings.map(({ code }, index) => `${code} ${index}`);
+  const keys = findings?.map(({ code }, index) => `${code} ${index}`);
   return (
     <div id="doctor">
       <Card title="Doctor" flush>
-        {findings.length === 0 ? (
+        {findings === null ? (
+          <EmptyState icon="unlink" tone="warning" title="Cannot examine">
+            The doctor needs the current status of a node.
+          </EmptyState>
+        ) : findings.length === 0 ? (
           <EmptyState icon="check" tone="ok" title="Nothing to fix" />
         ) : (
           <ul className="findings">
             {findings.map(({ severity, message, advice, command }, index) => (
-              <li key={keys[index]}>
+              <li key={keys?.[index]}>
                 <Badge tone={severities[severity].tone}>{severities[severity].label}</Badge>
                 <div>
                   <h3>{sentence(message)}</h3>
@@ -39,8 +43,8 @@ export function Findings({ findings }: FindingsProps): ReactNode {
 
 /** The findings are below the fold, so the top of the page points to them. */
 export function FindingsLink({ findings }: FindingsProps): ReactNode {
-  const [worst] = findings;
-  if (worst === undefined) return null;
+  const worst = findings?.[0];
+  if (findings === null || worst === undefined) return null;
   return (
     <a className={`findings-link tone-${severities[worst.severity].tone}`} href="#doctor">
       <Icon name={worst.severity === 'info' ? 'info' : 'alert'} size={14} />

@@ -32,6 +32,16 @@ export function formatBytes(bytes: number): string {
   return `${short.format(size)} TiB`;
 }
 
+export const mib = 1024 * 1024;
+
+/** For a field: the fewest digits that give the same bytes again, such as `0.1`. */
+export function formatMib(bytes: number): string {
+  for (let digits = 0; ; digits += 1) {
+    const text = (bytes / mib).toFixed(digits);
+    if (digits === 7 || Math.round(Number(text) * mib) === bytes) return text;
+  }
+}
+
 /** `0.42 ms`, `1.5 s`, `12 min`, `3 h`, `2 d` */
 export function formatDuration(ms: number): string {
   if (ms < 999.5) return `${short.format(Number(ms.toFixed(2)))} ms`;
@@ -65,6 +75,13 @@ export function formatDateTime(atMs: number): string {
   const date = new Date(atMs);
   const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()].map(twoDigits).join('-');
   return `${day} ${formatClock(atMs)}`;
+}
+
+/** For a message that quotes none of the user's data. The server does not know the browser's zone. */
+export function withLocalTimes(message: string): string {
+  return message.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]{8,12}Z/g, (time) =>
+    formatDateTime(Date.parse(time)),
+  );
 }
 
 /** The server's messages are phrases, as on the command line. One that starts with a name such as `n1` keeps its case. */

@@ -101,9 +101,14 @@ export function Loaded<Data>({ query, children }: LoadedProps<Data>): ReactNode 
   );
 }
 
-type NoticeProps = { tone?: Tone; title?: string; children: ReactNode };
+type NoticeProps = {
+  tone?: Tone;
+  title?: string;
+  onDismiss?: (() => void) | undefined;
+  children: ReactNode;
+};
 
-export function Notice({ tone = 'neutral', title, children }: NoticeProps): ReactNode {
+export function Notice({ tone = 'neutral', title, onDismiss, children }: NoticeProps): ReactNode {
   const isProblem = tone === 'warning' || tone === 'danger';
   return (
     <div className={`notice tone-${tone}`} role={isProblem ? 'alert' : 'status'}>
@@ -111,6 +116,9 @@ export function Notice({ tone = 'neutral', title, children }: NoticeProps): Reac
       <div>
         {title !== undefined && <strong>{title}</strong>} {children}
       </div>
+      {onDismiss && (
+        <Button variant="ghost" small icon="close" aria-label="Dismiss" onClick={onDismiss} />
+      )}
     </div>
   );
 }

@@ -1,18 +1,18 @@
-import { useQuery } from '@tanstack/react-query';
-import type { UseQueryResult } from '@tanstack/react-query';
 import type { Addresses } from '../../server/connect/types.ts';
-import { api } from '../api/index.ts';
+import { api, useReading } from '../api/index.ts';
+import type { Reading } from '../api/index.ts';
 
 const refreshMs = 30_000;
+const retryMs = 3000;
 
 /** Without a name, the database of the token. */
 export type Destination = { readonly name: string | undefined; readonly group?: string };
 
-export function useAddresses(): UseQueryResult<Addresses> {
-  return useQuery({
+export function useAddresses(): Reading<Addresses> {
+  return useReading({
     queryKey: ['addresses'],
     queryFn: async ({ signal }) => await api.get<Addresses>('/connect', signal),
-    refetchInterval: refreshMs,
+    refetchInterval: ({ state }) => (state.error === null ? refreshMs : retryMs),
   });
 }
 

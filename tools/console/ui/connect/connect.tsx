@@ -3,7 +3,7 @@ import './connect.css';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { downloadUrl, useSession } from '../api/index.ts';
-import { Button, CopyButton, Dialog, Icon, Loaded, Notice } from '../components/index.ts';
+import { Button, CopyButton, Dialog, Icon, Notice, Show } from '../components/index.ts';
 import { isNamedInUrl, urlsOf, useAddresses } from './addresses.ts';
 import type { Destination } from './addresses.ts';
 import { snippetsOf } from './snippets.ts';
@@ -68,7 +68,7 @@ export function Instructions({
 }): ReactNode {
   const { version } = useSession();
   return (
-    <Loaded query={useAddresses()}>
+    <Show reading={useAddresses()}>
       {(addresses) => {
         const { caFile, fragment, isCaMissing } = addresses;
         const urls = urlsOf(database, addresses);
@@ -94,7 +94,7 @@ export function Instructions({
           </>
         );
       }}
-    </Loaded>
+    </Show>
   );
 }
 

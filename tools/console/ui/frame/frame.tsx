@@ -117,6 +117,7 @@ async function signOut(): Promise<void> {
 }
 
 function MissingPage({ page }: { page: Page | undefined }): ReactNode {
+  const isEmbedded = useSession().target.kind === 'embedded';
   const home = (
     <Link className="button" href="/">
       Go to the start page
@@ -126,9 +127,13 @@ function MissingPage({ page }: { page: Page | undefined }): ReactNode {
     <>
       <PageHeader title={page?.label ?? 'Not found'} />
       <div className="card">
-        {page ? (
+        {page && !isEmbedded ? (
+          <EmptyState icon="lock" title="This page needs an admin token" action={home}>
+            The console has the token of one database, which opens its data, indexes and queues.
+          </EmptyState>
+        ) : page ? (
           <EmptyState icon={page.icon} title="This page needs a cluster" action={home}>
-            The console shows an embedded directory, which has data and queues only.
+            The console shows an embedded directory, which has data, indexes and queues only.
           </EmptyState>
         ) : (
           <EmptyState icon="search" title="There is no such page" action={home} />

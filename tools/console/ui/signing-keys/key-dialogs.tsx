@@ -1,24 +1,28 @@
 /** A private key never leaves the browser. */
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { NewSigningKey, SigningKey } from '../../server/signing-keys/types.ts';
-import { api } from '../api/index.ts';
+import { api, withQuery } from '../api/index.ts';
 import { Button, ConfirmDialog, Copyable, Dialog, Field, FormDialog } from '../components/index.ts';
 import { TextField, toast } from '../components/index.ts';
 import { Visible } from '../data/text.tsx';
 
-type Props = { path: string; onClose: () => void };
+type Props = { db: string | undefined; onClose: () => void };
+
+/** Returns the address of the keys, and what to call after a change, also a failed one. */
+function useKeys(db: Props['db']): { path: string; refresh: () => void } {
+  const client = useQueryClient();
+  const refresh = (): void => void client.invalidateQueries({ queryKey: ['signing keys', db] });
+  return { path: withQuery('/signing-keys', { db }), refresh };
+}
 
 /** Private PEM, or a JWK with the member `d` or `k` in any kind of quotes. */
 const secretPattern = /PRIVATE|\b[dk]\\*["']?\s*:/;
 const publicPattern = /PUBLIC KEY|CERTIFICATE|\bkty\b/;
 
-export function NewKeyDialog({
-  kind,
-  path,
-  onClose,
-}: Props & { kind: 'create' | 'add' }): ReactNode {
+export function NewKeyDialog({ kind, db, onClose }: Props & { kind: 'create' | 'add' }): ReactNode {
+  const { path, refresh } = useKeys(db);
   const [publicKey, setPublicKey] = useState('');
   const [id, setId] = useState('');
   const [label, setLabel] = useState('');
@@ -31,13 +35,15 @@ export function NewKeyDialog({
       onClose();
       return undefined;
     },
+    onSettled: refresh,
     gcTime: 0,
   });
   if (submit.data !== undefined) {
     return (
       <Dialog
         title="Key created"
-        guarded
+        db={db}
+        loss="The private key cannot be shown again."
         onClose={onClose}
         footer={<Button onClick={onClose}>Done</Button>}
       >
@@ -54,7 +60,7 @@ export function NewKeyDialog({
       ? { title: 'Add a public key', action: 'Add' }
       : { title: 'New signing key', action: 'Create' };
   return (
-    <FormDialog {...names} submit={submit} onClose={onClose}>
+    <FormDialog {...names} db={db} submit={submit} onClose={onClose}>
       {kind === 'add' && (
         <Field label="Public key" hint="A P-256, Ed25519 or RSA key, as a JWK or PEM.">
           {(control) => (
@@ -107,14 +113,16 @@ async function createKey(path: string, names: Omit<NewSigningKey, 'publicKey'>):
   return JSON.stringify({ kty, crv, x, y, d, kid: added.id, alg: added.algorithm });
 }
 
-export function RemoveKeyDialog({ path, id, onClose }: Props & { id: string }): ReactNode {
+export function RemoveKeyDialog({ db, id, onClose }: Props & { id: string }): ReactNode {
+  const { path, refresh } = useKeys(db);
   const remove = async (): Promise<void> => {
-    await api.delete(path, { id });
+    await api.delete(path, { id }).finally(refresh);
     toast('Key removed');
   };
   return (
     <ConfirmDialog
       title="Remove this signing key?"
+      db={db}
       action="Remove key"
       danger
       onConfirm={remove}

@@ -1,42 +1,36 @@
 /** The signing keys of a database. */
-import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { navigate } from 'wouter/use-browser-location';
 import type { SigningKey } from '../../server/signing-keys/types.ts';
-import { api, withQuery } from '../api/index.ts';
-import { Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
-import { Notice, PageHeader, plural, Table } from '../components/index.ts';
+import { api, hasData, useReading, withQuery } from '../api/index.ts';
+import { Button, Card, EmptyState, formatDateTime, Show } from '../components/index.ts';
+import { Notice, PageHeader, plural, Table, useOpenDialog } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { Visible } from '../data/text.tsx';
 import { useView } from '../data/view.ts';
-import { useIssuers } from '../issuers/use-issuers.ts';
 import { NewKeyDialog, RemoveKeyDialog } from './key-dialogs.tsx';
 
 const refreshMs = 5000;
 
-/** A dialog keeps the path that it was opened for, whatever the browser's Back button does. */
-type Task = { readonly path: string } & (
-  | { readonly kind: 'create' | 'add' }
-  | { readonly kind: 'remove'; readonly id: string }
-);
-
 export function SigningKeysPage(): ReactNode {
   const { db } = useView();
   const path = withQuery('/signing-keys', { db });
-  const query = useQuery({
+  const keys = useReading({
     queryKey: ['signing keys', db],
     queryFn: async ({ signal }) => await api.get<SigningKey[]>(path, signal),
     refetchInterval: refreshMs,
   });
-  const issuerCount = useIssuers(db).data?.length ?? 0;
-  const [task, setTask] = useState<Task>();
-  const onClose = (): void => {
-    setTask(undefined);
-    void query.refetch();
-  };
+  const issuers = useReading({
+    queryKey: ['issuers', db, 'count'],
+    queryFn: async ({ signal }) =>
+      (await api.get<unknown[]>(withQuery('/issuers', { db }), signal)).length,
+    refetchInterval: refreshMs,
+  });
+  const open = useOpenDialog();
+  const openNew = (kind: 'create' | 'add'): void =>
+    open((onClose) => <NewKeyDialog kind={kind} db={db} onClose={onClose} />);
   const columns: Column<SigningKey>[] = [
     {
       header: 'Id',
@@ -59,7 +53,7 @@ export function SigningKeysPage(): ReactNode {
           variant="ghost"
           icon="trash"
           aria-label={`Remove ${id}`}
-          onClick={() => setTask({ kind: 'remove', path, id })}
+          onClick={() => open((onClose) => <RemoveKeyDialog db={db} id={id} onClose={onClose} />)}
         >
           Remove
         </Button>
@@ -75,26 +69,26 @@ export function SigningKeysPage(): ReactNode {
   return (
     <>
       <PageHeader title="Signing keys" badge={select}>
-        <Button disabled={!query.data} onClick={() => setTask({ kind: 'add', path })}>
+        <Button disabled={!hasData(keys)} onClick={() => openNew('add')}>
           Add public key
         </Button>
         <Button
           variant="primary"
           icon="plus"
-          disabled={!query.data}
-          onClick={() => setTask({ kind: 'create', path })}
+          disabled={!hasData(keys)}
+          onClick={() => openNew('create')}
         >
           New key
         </Button>
       </PageHeader>
-      {issuerCount > 0 && (
+      {hasData(issuers) && issuers.data > 0 && (
         <Notice>
           This database also accepts the tokens of{' '}
-          <Link href={withQuery('/issuers', { db })}>{plural(issuerCount, 'issuer')}</Link>.
+          <Link href={withQuery('/issuers', { db })}>{plural(issuers.data, 'issuer')}</Link>.
         </Notice>
       )}
       <Card flush>
-        <Loaded query={query}>
+        <Show reading={keys}>
           {(rows) =>
             rows.length === 0 ? (
               <EmptyState icon="key" title="This database has no signing keys">
@@ -104,14 +98,8 @@ export function SigningKeysPage(): ReactNode {
               <Table label="Signing keys" columns={columns} rows={rows} rowKey={({ id }) => id} />
             )
           }
-        </Loaded>
+        </Show>
       </Card>
-      {task &&
-        (task.kind === 'remove' ? (
-          <RemoveKeyDialog {...task} onClose={onClose} />
-        ) : (
-          <NewKeyDialog {...task} onClose={onClose} />
-        ))}
     </>
   );
 }
