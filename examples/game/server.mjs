@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { openKv } from 'kvorum';
+import { openKv, OutcomeUnknownError } from 'kvorum';
 import { signToken } from 'kvorum/token';
 import { nameOf, signIn, signOut } from './accounts.mjs';
 import { announceWin, guess, rightsOf, setUp } from './game.mjs';
@@ -40,21 +40,23 @@ const api = {
     if (session === null) throw new Refusal(403, 'This name is taken, and has another password.');
     setSession(session);
   },
-  async 'POST /api/sign-out'({ session, setSession }) {
+  async 'POST /api/sign-out'({ session, body: { player }, setSession }) {
+    await requirePlayer(session, player);
     await signOut(kv, session);
     setSession('');
   },
   async 'POST /api/me'({ session }) {
     return { name: await nameOf(kv, session), endpoints: env.KV_URLS };
   },
-  async 'POST /api/token'({ session }) {
-    const subject = await playerOf(session);
-    const claims = { database, subject, expireIn, ...rightsOf(subject) };
+  async 'POST /api/token'({ session, body: { player } }) {
+    await requirePlayer(session, player);
+    const claims = { database, subject: player, expireIn, ...rightsOf(player) };
     return { token: await signToken(env.KV_SIGNING_KEY, claims) };
   },
-  async 'POST /api/guess'({ session, body: { number } }) {
+  async 'POST /api/guess'({ session, body: { player, number } }) {
     if (!Number.isInteger(number)) throw new Refusal(400, 'Guess a whole number.');
-    return await guess(kv, await playerOf(session), number);
+    await requirePlayer(session, player);
+    return await guess(kv, player, number);
   },
 };
 
@@ -66,10 +68,18 @@ class Refusal extends Error {
   }
 }
 
-async function playerOf(session) {
+/** `player` is the name that the page shows. All tabs share one cookie, so the session may be another player's by now. */
+async function requirePlayer(session, player) {
   const name = await nameOf(kv, session);
-  if (name === null) throw new Refusal(401, 'Sign in first.');
-  return name;
+  if (name === null || name !== player) throw new Refusal(401, 'Sign in first.');
+}
+
+/** Only after `OutcomeUnknownError` may the failed call have written anything. */
+function explain(error) {
+  if (error instanceof OutcomeUnknownError)
+    return new Refusal(504, 'The database did not respond. The request may have taken effect.');
+  if (kv.connection.state === 'offline') return new Refusal(503, 'The database is not available.');
+  return new Refusal(500, 'The server could not finish the request.');
 }
 
 async function respond(request, response) {
@@ -102,9 +112,9 @@ function sendJson(response, status, body = {}) {
 
 const server = createServer((request, response) => {
   respond(request, response).catch((error) => {
-    if (error instanceof Refusal) return sendJson(response, error.status, { error: error.message });
-    console.error(error);
-    return sendJson(response, 500, { error: 'The server could not finish the request.' });
+    if (!(error instanceof Refusal)) console.error(error);
+    const { status, message } = error instanceof Refusal ? error : explain(error);
+    sendJson(response, status, { error: message });
   });
 });
 await once(server.listen(port, host), 'listening');
