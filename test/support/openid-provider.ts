@@ -1,16 +1,19 @@
 /** A real OpenID provider on loopback, with a sign-in by the authorization code flow. */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import * as http from 'node:http';
+import * as https from 'node:https';
+import { json } from 'node:stream/consumers';
 import { Provider } from 'oidc-provider';
 import { freePorts } from './free-ports.ts';
 
 const app = { client_id: 'app', redirect_uri: 'http://127.0.0.1/callback' };
 const verifier = 'a'.repeat(43);
 
-export async function openIdProvider() {
+/** With `tls`, a self-signed certificate and its key, the provider serves HTTPS. */
+export async function openIdProvider(tls?: { readonly cert: Buffer; readonly key: Buffer }) {
   const [port] = await freePorts(1);
-  const issuer = `http://127.0.0.1:${port}`;
+  const issuer = `${tls ? 'https' : 'http'}://127.0.0.1:${port}`;
   let server;
   const stop = async () => {
     if (!server?.listening) return;
@@ -41,7 +44,10 @@ export async function openIdProvider() {
         },
       },
     });
-    server = createServer(provider.callback());
+    server = (tls ? https.createServer(tls) : http.createServer()).on(
+      'request',
+      provider.callback(),
+    );
     await once(server.listen(port, '127.0.0.1'), 'listening');
   }
 
@@ -49,14 +55,21 @@ export async function openIdProvider() {
   async function signIn(login, resource) {
     const cookies = new Map();
     const visit = async (path, form?) => {
-      const response = await fetch(new URL(path, issuer), {
-        ...(form && { method: 'POST', body: new URLSearchParams(form) }),
-        headers: { cookie: [...cookies.values()].join('; '), connection: 'close' },
-        redirect: 'manual',
+      // `fetch` would need the certificate among the CAs of the whole process.
+      const request = (tls ? https : http).request(new URL(path, issuer), {
+        method: form ? 'POST' : 'GET',
+        headers: {
+          cookie: [...cookies.values()].join('; '),
+          'content-type': 'application/x-www-form-urlencoded',
+        },
+        agent: false,
+        ca: tls?.cert,
       });
-      for (const cookie of response.headers.getSetCookie())
+      const [response] = await once(request.end(new URLSearchParams(form).toString()), 'response');
+      for (const cookie of response.headers['set-cookie'] ?? [])
         cookies.set(cookie.split('=')[0], cookie.split(';')[0]);
-      return response.headers.get('location') ?? (await response.json());
+      if (response.headers.location === undefined) return await json(response);
+      return response.resume().headers.location;
     };
     const code_challenge = createHash('sha256').update(verifier).digest('base64url');
     const query = {
