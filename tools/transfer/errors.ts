@@ -10,17 +10,22 @@ export type TransferProblem =
   | 'SUPERSEDED'
   | 'TARGET_CHANGED';
 
+/** Distinguishes failures that share a code, so that the console can give its own advice. */
+type TransferReason = 'CHANGED_SINCE_IMPORT' | 'INDEX_KEYS';
+
 /** A failure that is not the cluster's. The message leaves out the name of the source or target. */
 export class TransferError extends Error {
   override readonly name = 'TransferError';
   readonly code: TransferProblem;
   /** The message without the advice for the command line. */
   readonly problem: string;
+  readonly reason: TransferReason | undefined;
 
-  constructor(code: TransferProblem, problem: string, advice?: string) {
+  constructor(code: TransferProblem, problem: string, advice?: string, reason?: TransferReason) {
     super(advice === undefined ? problem : `${problem}; ${advice}`);
     this.problem = problem;
     this.code = code;
+    this.reason = reason;
   }
 }
 

@@ -21,13 +21,7 @@ export { importItems, type Rewrites } from './import/import.ts';
 export type { ImportCounts } from './import/marker.ts';
 export { findStampedPrefixes, UnmappedKeysError } from './import/stamped-keys.ts';
 export { formatOfName, type Format } from './format.ts';
-export {
-  encodings,
-  messagesLeftOut,
-  schedulesLeftOut,
-  type Source,
-  type SourcePages,
-} from './item.ts';
+export { encodings, type Source, type SourcePages } from './item.ts';
 export { parseMetadata, type ConnectRequest } from './connect/metadata.ts';
 export { recordImportTime } from './import-times.ts';
 export { readIntact } from './salvage.ts';

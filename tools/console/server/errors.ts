@@ -4,6 +4,7 @@ import { statusesOf } from '../../../base/error-codes.ts';
 import { KvorumError, reasonOf } from '../../../base/errors.ts';
 import { withoutHeaderHint } from '../../../base/pinned-messages.ts';
 import type { ApiFailure, InputPlace } from './types.ts';
+import { inConsoleWords } from './wording.ts';
 
 /** The console itself rejects the request. */
 export class ApiError extends Error {
@@ -37,13 +38,15 @@ export function describeFailure(
   { isWrite }: { readonly isWrite: boolean },
 ): Failure {
   if (error instanceof ApiError) return failure(error.status, error.code, error.message, error.at);
-  const reason = reasonOf(error);
   const isKnown = error instanceof KvorumError;
+  const reason = isKnown
+    ? inConsoleWords(error.message)
+    : `the console has a bug, so please report this (${reasonOf(error)})`;
   if (isWrite && !(isKnown && error.outcome === 'not-applied')) {
     const message = `${reason}; the change may have been made, so look before you repeat it`;
     return failure(isKnown ? 504 : 500, 'OUTCOME_UNKNOWN', message);
   }
-  if (!isKnown) return failure(500, 'INTERNAL', `the console failed: ${reason}`);
+  if (!isKnown) return failure(500, 'INTERNAL', reason);
   // A read changes nothing, so its outcome is never unknown.
   if (!isWrite && error.code === 'OUTCOME_UNKNOWN') return failure(503, 'UNREACHABLE', reason);
   const status = statusesOf(error.code).console ?? (error.retryable ? 503 : 502);
@@ -52,7 +55,7 @@ export function describeFailure(
 
 /** Replaces a node's hint about a request header, which the console's user cannot set. */
 export function explain({ code, message }: KvorumError): string {
-  if (code !== 'UNAUTHENTICATED') return message;
+  if (code !== 'UNAUTHENTICATED') return inConsoleWords(message);
   return `${withoutHeaderHint(message)}; start the console again with --token-file`;
 }
 

@@ -6,6 +6,24 @@ import { ApiError, invalidRequest } from './errors.ts';
 /** Room for the largest value, which grows in tagged JSON. */
 const bodyBytesMaxDefault = 4 * 1024 * 1024;
 
+/** What the forms call the fields that users type, by their path in a request. Only a program gets the others wrong. */
+const fieldNames = new Map([
+  ['delayMs', 'the delay'],
+  ['depth', 'the depth'],
+  ['expireInMs', 'the expiry'],
+  ['expiry.ms', 'the expiry'],
+  ['format', 'the format'],
+  ['fromMs', 'the start of the span'],
+  ['leadingParts', 'the number of leading parts'],
+  ['orderingKey', 'the ordering key'],
+  ['quota.bytes', 'the size limit'],
+  ['quota.readsPerSecond', 'the limit on reads'],
+  ['quota.writesPerSecond', 'the limit on writes'],
+  ['search', 'the search'],
+  ['toMs', 'the end of the span'],
+  ['topic', "the queue's name"],
+]);
+
 /** Reads a JSON body of at most `bytesMax` bytes. */
 export async function readBody<Schema extends v.GenericSchema>(
   c: Context,
@@ -70,11 +88,24 @@ export function validate<Schema extends v.GenericSchema>(
   const result = v.safeParse(schema, input, { abortEarly: true, message: describeIssue });
   if (result.success) return result.output;
   const [issue] = result.issues;
-  throw invalidRequest(`${v.getDotPath(issue) ?? whole}: ${issue.message}`);
+  const path = v.getDotPath(issue) ?? whole;
+  throw invalidRequest(`${fieldNames.get(path) ?? `${path}:`} ${issue.message}`);
 }
 
-/** Valibot's own messages quote the input, which may be long or secret. */
-function describeIssue({ input, expected, type }: v.BaseIssue<unknown>): string {
+/** Valibot's own messages name its validators, and quote the input, which may be long or secret. */
+function describeIssue({ input, expected, type, requirement }: v.BaseIssue<unknown>): string {
   if (input === undefined) return 'is missing';
-  return expected === null ? `is not a valid ${type}` : `expected ${expected}`;
+  const whole = Number.isInteger(input) ? 'is too large' : 'must be a whole number';
+  const limit = typeof requirement === 'number' ? requirement.toLocaleString('en-US') : '';
+  const messages: Readonly<Record<string, string>> = {
+    string: 'must be text',
+    number: 'must be a number',
+    integer: whole,
+    safe_integer: whole,
+    min_value: `must be at least ${limit}`,
+    max_value: `must be at most ${limit}`,
+    max_length: 'is too long',
+    picklist: `must be one of ${expected?.replaceAll(/[()"]/g, '').replaceAll(' |', ',')}`,
+  };
+  return messages[type] ?? 'is not valid';
 }

@@ -137,6 +137,8 @@ function add(checksum: number, bytes: Uint8Array): number {
 function changed({ entries }: ImportProgress): TransferError {
   return new TransferError(
     'SOURCE_CHANGED',
-    `it has changed since an unfinished import wrote ${entries} entries from it; start over with --restart and --if-exists skip or overwrite`,
+    `it has changed since an unfinished import wrote ${entries} entries from it`,
+    'start over with --restart and --if-exists skip or overwrite',
+    'CHANGED_SINCE_IMPORT',
   );
 }

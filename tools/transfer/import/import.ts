@@ -314,9 +314,11 @@ class Import {
     for (const { name, key } of this.#indexes) {
       const entry = entries.find((each) => isAtOrUnder(key, each.key));
       if (entry === undefined) continue;
-      throw refused(
-        entry,
-        `the index ${name} maintains the keys under its name; choose the other entries with --prefix, or drop the index`,
+      throw new TransferError(
+        'ENTRY_REFUSED',
+        refused(entry, `the index ${name} maintains the keys under its name`).problem,
+        'choose the other entries with --prefix, or drop the index',
+        'INDEX_KEYS',
       );
     }
     return { entries, messages, expired, known: 0, unrecorded: [] };

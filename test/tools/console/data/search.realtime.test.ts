@@ -208,7 +208,7 @@ test('names what is wrong with a search, and takes any text as a value', async (
   const data = await openData();
   for (const [query, message] of [
     [where('a..b', 'eq'), 'is not a path'],
-    [where('a', 'like'), 'op: expected'],
+    [where('a', 'like'), 'op: must be one of'],
     [where('a', 'eq').repeat(9), 'at most 8'],
     ['sort=a[]', 'cannot be sorted'],
     ['from=x', 'from: '],
@@ -252,4 +252,34 @@ test('deletes all selected entries or none, and a failed copy is no unknown outc
   expect((await send('DELETE', '/entries', { entries })).error?.code).toBe('CHECK_FAILED');
   expect((await send('DELETE', '/entries', { entries: await read() })).status).toBe(200);
   expect((await folder({ prefix: 't' })).rows.map(({ part }) => part.text)).toEqual(['2']);
+});
+
+test('counts the matches beyond the first page, and each entry once', async () => {
+  const data = await openData();
+  await data.store.fill(
+    't',
+    range(200).map((n) => ({ n, tags: [n, n + 1] })),
+  );
+  await data.store.index('by_tags', 't', ['tags[]']);
+  for (const field of ['n', 'tags[]']) {
+    expect(await data.get('/search/count', `prefix=t${where(field, 'lt', '120')}`)).toEqual({
+      count: 120,
+      cursor: '',
+    });
+  }
+});
+
+test.each([
+  [where('pay', 'gt', '10'), 'pay', 'numbersAsText'],
+  [where('pay', 'eq', '12.5'), 'pay', 'numbersAsText'],
+  [where('note', 'unset'), 'note', 'emptyText'],
+  [where('note', 'eq', 'null'), 'note', 'emptyText'],
+  [where('name', 'eq', 'ada'), 'name', 'otherSpelling'],
+  [where('nmae', 'eq', 'Ada'), 'nmae', 'absent'],
+  [where('name', 'eq', 'Bob'), undefined, undefined],
+])('a search without matches suggests a cause (%s)', async (query, field, kind) => {
+  const data = await openData();
+  await data.store.fill('t', [{ pay: '12.50', note: '', name: 'Ada ' }]);
+  await data.store.index('by_pay', 't', ['pay']);
+  expect((await step(data, query)).hints).toEqual(kind ? [{ field, kind }] : []);
 });

@@ -1,9 +1,11 @@
+import { globSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test, vi } from 'vitest';
 import { encodeKey } from '../../../../api/model/index.ts';
 import { IndexCalls } from '../../../../client/core/index.ts';
 import { transfersMax } from '../../../../tools/console/server/data/transfer-routes.ts';
 import type { IfExists, TransferStatus } from '../../../../tools/console/server/data/types.ts';
+import { inConsoleWords } from '../../../../tools/console/server/wording.ts';
 import { callError, openData, range, v8 } from './data-console.ts';
 import type { DataConsole } from './data-console.ts';
 
@@ -100,7 +102,7 @@ test.each([
     {
       state: 'failed',
       problem:
-        'line 2: the key ["k",1] exists in the database, or earlier in the source; nothing was imported',
+        'line 2: the key ["k",1] exists in the database, or earlier in the source; choose “Skip it” or “Overwrite it”; nothing was imported',
     },
     'old',
     1,
@@ -234,4 +236,48 @@ test('a refusal names the fields of the dialog, and with them an entry gets its 
   expect((await data.folder({ prefix: 'cf' })).rows).toMatchObject([
     { entry: { expireAtMs: evening.getTime() } },
   ]);
+});
+
+test('no message of a file or a database keeps a flag of the command line', () => {
+  // The console neither syncs, verifies, reads URLs, sets expiries by rules, nor chooses the prefixes to map.
+  const unused = /sync|verify|connect|url-source|expiry-rules|writes|stamped-keys/;
+  const paths = globSync('tools/transfer/**/*.ts').filter((path) => !unused.test(path));
+  const texts = paths
+    .flatMap((path) => readFileSync(path, 'utf8').split('\n'))
+    .map((line) => line.replace(/^\s*"/, ''))
+    .filter((line) => /[ '`]--[a-z]+/.test(line) && !/^\s*(?:\/[/*]|\*)|--open|psql/.test(line))
+    // The console does not show the advice of these errors, and words the name of a database with its note.
+    .filter((line) => !/^\s*'(?:choose|start over) .*--|` --db /.test(line));
+  expect(texts.length).toBeGreaterThan(40);
+  expect(texts.map(inConsoleWords).filter((text) => /--[a-z]/.test(text))).toEqual([]);
+});
+
+test("advice names the dialog's choices, and the user's own text stays as it is", async () => {
+  const data = await openData();
+  const table = Buffer.from('id,net pay,a --key\n1,2,\n');
+  const options = { fileName: 'a.csv', key: ' sp/{id} ' };
+  const { notes } = await runImport(data, table, 'fail', undefined, options);
+  expect(notes).toEqual([
+    expect.stringMatching(/to convert them, add net pay=number in “Type”$/),
+    expect.stringMatching(/; id=number in “Type” gives other keys/),
+    expect.stringMatching(/^the empty cells of "a --key" .* add a --key=text in “Type”$/),
+  ]);
+  expect(await data.store.get(['sp', '1'])).toBeDefined();
+  await data.store.index('k', 'other', ['a']);
+  expect((await runImport(data, lines(1))).problem).toMatch(/its name; remove those entries/);
+});
+
+test.each([
+  ['["js", {id}]', 'not as JSON'],
+  ['sp /{id}', 'space'],
+  ['sp/\u00A0{id}', 'space'],
+  ['"sp/{id}"', 'quote'],
+  ["sp/'{id}'", 'quote'],
+  ['sp/$' + '{id}', 'dollar sign'],
+])('the key %s is refused', async (key, cause) => {
+  const data = await openData();
+  const path = await begin(data);
+  await data.send('POST', `${path}/upload`, { offset: 0, base64: btoa('{"id":1}') });
+  const { error } = await data.send('POST', `${path}/import`, { ifExists: 'fail', key });
+  expect(error?.message).toContain(cause);
 });

@@ -76,7 +76,7 @@ test.each<[Partial<SaveRequest>, RegExp]>([
   [{ text: JSON.stringify('x'.repeat(70_000)) }, /65536/],
   [{ text: '1', key: 'a/' }, /has an empty part/],
   [{ text: '1', expiry: { kind: 'at', ms: 5 } }, /in the past/],
-  [{ text: '1', expiry: { kind: 'in', ms: 0 } }, /^expiry.ms: must be in the future/],
+  [{ text: '1', expiry: { kind: 'in', ms: 0 } }, /^the expiry must be in the future/],
   [{}, /needs a value/],
 ])('mistake %# is named, and writes nothing', async (request, message) => {
   const { save, folder } = await open();

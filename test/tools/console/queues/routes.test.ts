@@ -41,12 +41,15 @@ test('pages the queues, and finds them by the start of their name', async () => 
     queues: [{ topic: 'q59' }, { topic: 'q60' }],
     hasMore: false,
   });
+  for (const search of ['q 1', 'é', 'q'.repeat(129)])
+    expect(await get(`/api/queues?search=${search}`)).toEqual({ queues: [], hasMore: false });
 });
 
 test.each([
   [{ text: '{"a":}' }, 'line 1, column 6'],
-  [{ topic: 'two words' }, 'topic: may have'],
-  [{ delayMs: -1 }, 'delayMs: must not be negative'],
+  [{ topic: 'two words' }, "the queue's name may have"],
+  [{ delayMs: -1 }, 'the delay must not be negative'],
+  [{ delayMs: 1e30 }, 'the delay is too large'],
   [{ delayMs: 31 * 86_400_000 }, 'at most 30 days'],
   [{ text: JSON.stringify('x'.repeat(70_000)) }, 'size limit'],
 ])('refuses a bad message, and queues nothing (%#)', async (changes, cause) => {

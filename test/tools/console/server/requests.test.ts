@@ -9,9 +9,14 @@ import { connectToCluster } from '../../../../tools/console/server/backend.ts';
 import { describeFailure } from '../../../../tools/console/server/errors.ts';
 import { streamEvents, streamsPerSessionMax } from '../../../../tools/console/server/events.ts';
 import type { ServerEvent } from '../../../../tools/console/server/events.ts';
-import { integerParameter, readBody, readQuery } from '../../../../tools/console/server/input.ts';
+import {
+  integerParameter,
+  readBody,
+  readQuery,
+  validate,
+} from '../../../../tools/console/server/input.ts';
 import { Sessions } from '../../../../tools/console/server/session/sessions.ts';
-import { encodeKey } from '../../../../api/model/index.ts';
+import { encodeKey, validateIssuer } from '../../../../api/model/index.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { eventsOf, openMemoryBackend } from './test-console.ts';
 
@@ -41,12 +46,34 @@ async function post(body: string | Uint8Array | ReadableStream) {
 test.each([
   ['{"name":"Ada"}', '200 {"name":"Ada"}'],
   ['{}', 'name: is missing'],
-  ['{"name":12345}', 'name: expected string"'],
-  ['null', 'the body: expected Object'],
+  ['{"name":12345}', 'name: must be text"'],
+  ['null', 'the body: is not valid'],
   ['{"name":secret}', 'the body is not JSON in UTF-8"'],
   [Buffer.from('{"name":"\xff"}', 'latin1'), 'the body is not JSON in UTF-8'],
 ])('the body %s gives %s', async (body, expected) => {
   expect(await post(body)).toContain(expected);
+});
+
+test.each([
+  [1.5, 'the size limit must be a whole number'],
+  [1e30, 'the size limit is too large'],
+  [-1, 'the size limit must be at least 0'],
+  [null, 'the size limit must be a number'],
+])('the number %s is refused in the words of the form', (bytes, message) => {
+  const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+  const schema = v.object({ quota: v.object({ bytes: count }) });
+  expect(() => validate(schema, { quota: { bytes } }, 'the body')).toThrow(message);
+});
+
+test("a node's refusal names a field of the form, and a bug is called a bug", () => {
+  const messageOf = (error: unknown) =>
+    describeFailure(error, { isWrite: true }).body.error.message;
+  const read = [encodeKey(['$nickname'])];
+  const refusal = validateIssuer({ name: 'a', audiences: ['b'], keysUrl: '', read, write: [] });
+  expect(messageOf(callError('INVALID_REQUEST', 'not-applied', refusal))).toMatch(
+    /the claim, name it in “Trusted claims”\.$/,
+  );
+  expect(messageOf(new RangeError('Invalid time value'))).toMatch(/^the console has a bug/);
 });
 
 test('any body is accepted or refused, and none fails the console', async () => {

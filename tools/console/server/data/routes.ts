@@ -9,7 +9,7 @@ import { ApiError, invalidRequest } from '../errors.ts';
 import { streamEvents } from '../events.ts';
 import { readBody, readQuery } from '../input.ts';
 import { readSearch } from '../search/request.ts';
-import { searchStep } from '../search/step.ts';
+import { countStep, searchStep } from '../search/step.ts';
 import { noticeChanges } from './changes.ts';
 import { download } from './download.ts';
 import type { FileName } from './download.ts';
@@ -115,6 +115,7 @@ export function dataRoutes(backend: Backend): Hono {
     })
     .route('/entries', selectionRoutes(kvOf))
     .get('/search', async (c) => c.json(await searchStep(kvOf(c), readSearch(c))))
+    .get('/search/count', async (c) => c.json(await countStep(kvOf(c), readSearch(c))))
     .route('/transfers', transferRoutes(backend));
 }
 

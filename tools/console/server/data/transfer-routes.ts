@@ -10,6 +10,7 @@ import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
 import { download } from './download.ts';
+import { readKeyTemplate } from './key-template.ts';
 import { pathOf, readPrefix } from './keys.ts';
 import { Transfer } from './transfer.ts';
 
@@ -67,7 +68,7 @@ export function transferRoutes(backend: Backend): Hono {
     .post('/:id/import', async (c) => {
       const { ifExists, resumes, versionstamps, ...text } = await readBody(c, importBody);
       transferOf(c).startImport(databaseOf(c), {
-        text,
+        text: { ...text, key: readKeyTemplate(text.key) },
         ifExists,
         versionstamps,
         restarts: !resumes,

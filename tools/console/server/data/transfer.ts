@@ -3,28 +3,26 @@ import { createHash } from 'node:crypto';
 import { appendFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import type { Clock } from '../../../../base/clock.ts';
+import { briefReasonOf } from '../../../../base/errors.ts';
 import {
   encodeItems,
   findStampedPrefixes,
   importItems,
   isBlobPart,
-  messagesLeftOut,
   openFile,
   readIntact,
-  schedulesLeftOut,
   Scratch,
   TransferError,
   UnmappedKeysError,
 } from '../../../transfer/index.ts';
 import type { Database, Format, ImportCounts, SourcePages } from '../../../transfer/index.ts';
-import { flagOf, textOptionNames, type FileOptions } from '../../../transfer/format.ts';
+import type { FileOptions } from '../../../transfer/format.ts';
 import { ApiError, describeFailure, invalidRequest } from '../errors.ts';
+import { describeTransferError, inConsoleWords } from '../wording.ts';
 import type { IfExists, TransferStatus, Versionstamps } from './types.ts';
 
 /** The upload is kept in the temporary directory, so that all of it is checked before any of it is written. */
 const uploadBytesMax = 2 * 1024 ** 3;
-
-const dialogFlags = new Set(['format', ...textOptionNames].map(flagOf));
 
 const noCounts: ImportCounts = { entries: 0, messages: 0, skipped: 0, expired: 0 };
 
@@ -46,7 +44,7 @@ export class Transfer {
   #isStopped = false;
 
   get status(): TransferStatus {
-    return { ...this.#progress, notes: [...this.#notes].map(withoutFlags) };
+    return { ...this.#progress, notes: [...this.#notes].map(inConsoleWords) };
   }
 
   get hasEnded(): boolean {
@@ -96,7 +94,7 @@ export class Transfer {
       this.#file ??= new Scratch(tmpdir());
       await appendFile(this.#file.path, bytes);
     } catch (error) {
-      const problem = `the console cannot store the upload: ${error instanceof Error ? error.message : ''}`;
+      const problem = `the console cannot store the upload: ${briefReasonOf(error)}`;
       this.#end({ state: 'failed', problem });
       throw new ApiError(507, 'DISK_FULL', problem);
     } finally {
@@ -199,17 +197,6 @@ export class Transfer {
 }
 
 function explain(error: unknown): string {
-  if (error instanceof TransferError) return withoutFlags(error.problem);
+  if (error instanceof TransferError) return describeTransferError(error);
   return describeFailure(error, { isWrite: false }).body.error.message;
-}
-
-/** tools/transfer/ words its notes and errors for the command line. The dialog's fields are named after the flags. */
-function withoutFlags(text: string): string {
-  if (text === messagesLeftOut || text === schedulesLeftOut)
-    return text.replace('for --prefix to match', 'under a prefix');
-  return text.replaceAll(/(?<!\S)--[a-z-]+/g, (flag) =>
-    dialogFlags.has(flag)
-      ? `“${flag.charAt(2).toUpperCase()}${flag.slice(3).replace('-', ' ')}”`
-      : flag,
-  );
 }

@@ -10,6 +10,7 @@ import type { CommandCall, CommandResult } from '../command.ts';
 import { describePart, partsOf, readPrefix } from '../data/keys.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { readBody } from '../input.ts';
+import { inConsoleWords } from '../wording.ts';
 import type { Undo, UndoOutcome, UndoRequest } from './types.ts';
 
 /** The command has written, and has left some keys. It prints its report all the same. */
@@ -109,7 +110,8 @@ function callOf({ db, prefix, request, isPreview }: Job, source: string | undefi
 }
 
 function endOf(job: Job, result: CommandResult): Undo {
-  if ('message' in result) return { ...job, state: 'failed', message: result.message };
+  if ('message' in result)
+    return { ...job, state: 'failed', message: inConsoleWords(result.message) };
   try {
     return { ...job, state: 'done', outcome: v.parse(report, result.json) };
   } catch (error) {

@@ -71,7 +71,7 @@ function readWhere(text: string): readonly IndexCondition[] {
   try {
     return parseWhere(text);
   } catch (error) {
-    throw invalidRequest(`where: ${reasonOf(error)}`);
+    throw invalidRequest(`Where: ${reasonOf(error)}`);
   }
 }
 

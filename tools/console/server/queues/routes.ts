@@ -10,20 +10,22 @@ import type { ValueNode } from '../data/types.ts';
 import { describeValue } from '../data/value-tree.ts';
 import { invalidRequest } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
+import { searchText } from '../paging.ts';
 import { listQueues } from './counts.ts';
-import type { Changed, Messages } from './types.ts';
+import type { Changed, Messages, Queues } from './types.ts';
 
 const messagesMax = 50;
 const valueBounds = { characters: 10_000, depth: 20 };
 
+const topicPattern = /^[\w.:/-]{0,128}$/;
 const topic = v.pipe(
   v.string(),
   v.trim(),
-  v.regex(/^[\w.:/-]{0,128}$/, 'may have up to 128 letters, digits and _ . : / -'),
+  v.regex(topicPattern, 'may have up to 128 letters, digits and _ . : / -'),
 );
 const wholeNumber = v.pipe(v.number(), v.safeInteger(), v.minValue(0, 'must not be negative'));
 const topicQuery = v.object({ topic: v.optional(topic, '') });
-const listQuery = v.object({ after: v.optional(topic), search: v.optional(topic, '') });
+const listQuery = v.object({ after: v.optional(topic), search: v.optional(searchText, '') });
 const sendBody = v.object({
   topic,
   text: v.string(),
@@ -45,9 +47,12 @@ const changeBody = v.object({
 export function queueRoutes(backend: Backend): Hono {
   const queuesOf = (c: Context): QueueCalls => backend.database(c.req.query('db')).queues;
   return new Hono()
-    .get('/', async (c) =>
-      c.json(await listQueues(queuesOf(c), backend.clock, readQuery(c, listQuery))),
-    )
+    .get('/', async (c) => {
+      const place = readQuery(c, listQuery);
+      // No name begins with such a text, and a node would refuse it.
+      if (!topicPattern.test(place.search)) return c.json<Queues>({ queues: [], hasMore: false });
+      return c.json(await listQueues(queuesOf(c), backend.clock, place));
+    })
     .get('/messages', async (c) =>
       c.json(await listMessages(queuesOf(c), readQuery(c, topicQuery).topic)),
     )

@@ -42,11 +42,13 @@ export function readSearch(c: Context): Search {
   if (sort !== '' && readField(sort).elementNames !== undefined) {
     throw invalidRequest('a field with [] has several values, so rows cannot be sorted by it');
   }
+  const filters = fields.map((field, at) =>
+    validate(filterSchema, { field, op: op[at], value: value[at] }, 'the filter'),
+  );
   return {
     prefix: readPrefix(prefix),
-    conditions: fields.map((field, at) =>
-      conditionOf(validate(filterSchema, { field, op: op[at], value: value[at] }, 'the filter')),
-    ),
+    filters,
+    conditions: filters.map(conditionOf),
     sort,
     mustScan: scan !== undefined,
     isDescending: desc !== undefined,

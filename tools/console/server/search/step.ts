@@ -9,19 +9,22 @@ import { previewEntry } from '../data/entries.ts';
 import type { Stored } from '../data/entries.ts';
 import { decode, encodeField, readField, valuesAt } from '../data/fields.ts';
 import { append, describePart, partsOf } from '../data/keys.ts';
+import type { CountStep } from '../data/types.ts';
 import { ApiError } from '../errors.ts';
 import { keepBest } from './best.ts';
 import { intersect } from './conditions.ts';
 import type { Range } from './conditions.ts';
+import { findHints } from './hints.ts';
 import { everything, planSearch } from './plan.ts';
 import type { Plan, Query, Segment } from './plan.ts';
 import { pageRows } from './types.ts';
-import type { SearchStep } from './types.ts';
+import type { Filter, SearchStep } from './types.ts';
 
 export const stepEntriesMax = 5000;
 const stepBytesMax = 8 * 1024 * 1024;
 
 export type Search = Query & {
+  readonly filters: readonly Filter[];
   readonly isDescending: boolean;
   /** The page ends before `bound`, or is the last. Otherwise it starts at `bound`, or is the first. */
   readonly isBackward: boolean;
@@ -34,15 +37,59 @@ type Candidate = { readonly order: string; readonly stored: Stored };
 /** How far a search has come: the segment, the matches in it, and the node's cursor in it. */
 type Position = { segment: number; matches: number; cursor: string };
 
+type Found = {
+  readonly best: readonly Candidate[];
+  readonly count: number;
+  readonly scanned: number;
+};
+
 export async function searchStep(kv: KvorumClient, search: Search): Promise<SearchStep> {
+  const { prefix, filters } = search;
+  const plan = planSearch(search, await new IndexCalls(kv).list());
+  const { best, scanned, isFirst, cursor } = await runStep(kv, search, plan);
+  const fields = [...filters.map(({ field }) => field), search.sort];
+  const findsNothing = cursor === '' && best.length === 0 && filters.length > 0;
+  return {
+    prefix: partsOf(prefix).map(describePart),
+    method: plan.method,
+    isFirst,
+    isReverse: isReverse(search),
+    matches: best.map(({ order, stored }) => ({
+      parts: partsOf(stored.key.subarray(prefix.length)).map(describePart),
+      order,
+      entry: previewEntry(stored, fields),
+    })),
+    scanned,
+    hints: findsNothing ? await findHints(kv, prefix, filters) : [],
+    cursor,
+  };
+}
+
+/** Counts the matches of all pages. */
+export async function countStep(kv: KvorumClient, search: Search): Promise<CountStep> {
+  // An index on the elements of a field may have an entry several times.
+  const indexes = (await new IndexCalls(kv).list()).filter(({ fields }) =>
+    fields.every((field) => readField(field).elementNames === undefined),
+  );
+  const plan = { ...planSearch(search, indexes), isOrdered: false };
+  const { count, isFirst, cursor } = await runStep(kv, { ...search, bound: undefined }, plan);
+  if (isFirst && search.cursor !== '')
+    throw new ApiError(409, 'CONFLICT', 'an index has changed during the count; count again');
+  return { count, cursor };
+}
+
+async function runStep(
+  kv: KvorumClient,
+  search: Search,
+  plan: Plan,
+): Promise<Found & Pick<SearchStep, 'isFirst' | 'cursor'>> {
   const { cursor } = search;
   const indexes = new IndexCalls(kv);
-  const plan = planSearch(search, await indexes.list());
   const id = idOf(plan);
   const isFirst = !cursor.startsWith(`${id}.`);
   const [, segment = 0, matches = 0, inner = ''] = isFirst ? [] : cursor.split('.');
   const from = { segment: Number(segment), matches: Number(matches), cursor: inner };
-  const { best, scanned, position } = await read(kv, { search, plan }, from);
+  const { position, ...found } = await read(kv, { search, plan }, from);
   // A dropped index reads as an empty prefix.
   if (plan.index && !(await indexes.list()).some((index) => idOf({ index }) === id)) {
     throw new ApiError(
@@ -51,19 +98,10 @@ export async function searchStep(kv: KvorumClient, search: Search): Promise<Sear
       `the index ${plan.index.name} was dropped during the search`,
     );
   }
-  const fields = [...search.conditions.map(({ field }) => field), search.sort];
   const isDone = position.segment >= plan.segments.length;
   return {
-    prefix: partsOf(search.prefix).map(describePart),
-    method: plan.method,
+    ...found,
     isFirst,
-    isReverse: isReverse(search),
-    matches: best.map(({ order, stored }) => ({
-      parts: partsOf(stored.key.subarray(search.prefix.length)).map(describePart),
-      order,
-      entry: previewEntry(stored, fields),
-    })),
-    scanned,
     cursor: isDone ? '' : [id, position.segment, position.matches, position.cursor].join('.'),
   };
 }
@@ -82,17 +120,13 @@ async function read(
   kv: KvorumClient,
   { search, plan }: { search: Search; plan: Plan },
   from: Position,
-): Promise<{
-  readonly best: readonly Candidate[];
-  readonly scanned: number;
-  readonly position: Position;
-}> {
+): Promise<Found & { readonly position: Position }> {
   const reverse = isReverse(search);
   const orderOf = matcherOf(search);
   const options = { reverse, withExpiry: true, withPrimaryKey: true };
   let position = { ...from };
   let best: Candidate[] = [];
-  let [scanned, bytes] = [0, 0];
+  let [count, scanned, bytes] = [0, 0, 0];
   while (scanned < stepEntriesMax && bytes < stepBytesMax) {
     const segment = plan.segments[position.segment];
     if (segment === undefined) break;
@@ -116,6 +150,7 @@ async function read(
         if (order === undefined) continue;
         best.push({ order, stored });
         position.matches += 1;
+        count += 1;
       }
       best = keepBest(best, reverse);
       scanned += page.entries.length;
@@ -125,7 +160,7 @@ async function read(
     if (position.cursor === '')
       position = { segment: position.segment + 1, matches: 0, cursor: '' };
   }
-  return { best, scanned, position };
+  return { best, count, scanned, position };
 }
 
 /** Returns a function that gives the order of an entry, unless a filter or the page's bound excludes it. */

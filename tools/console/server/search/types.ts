@@ -3,6 +3,7 @@
  * step, and the browser keeps the best rows of all steps.
  *
  *   GET /api/data/search?db&prefix&(field&op&value)*&sort&desc&scan&from|before|last&cursor  -> SearchStep
+ *   GET /api/data/search/count?db&prefix&(field&op&value)*&scan&cursor                       -> CountStep
  *
  * A field is a path as in an index, or empty for the key. `from` and `before` are the `order` of a row.
  */
@@ -43,6 +44,12 @@ export type Method =
   /** `unused` fits, but is not ready, or `scan` was given. Otherwise an index on the fields `wanted` would help. */
   | { readonly kind: 'scan'; readonly unused?: string; readonly wanted?: readonly string[] };
 
+/** A likely cause why a filter on `field` matches nothing, seen in the first entries under the prefix. */
+export type Hint = {
+  readonly field: string;
+  readonly kind: 'numbersAsText' | 'emptyText' | 'otherSpelling' | 'absent';
+};
+
 export type SearchStep = {
   readonly prefix: readonly Part[];
   readonly method: Method;
@@ -52,6 +59,8 @@ export type SearchStep = {
   /** See `keepBest`. */
   readonly matches: readonly Match[];
   readonly scanned: number;
+  /** Only in a last step without matches. */
+  readonly hints: readonly Hint[];
   /** Continues the search; it is empty at the end. */
   readonly cursor: string;
 };
