@@ -24,7 +24,8 @@ export function allocate(length: number): Uint8Array {
 
 /**
  * For bytes that live long, such as the request and the last message of a stream. Returns a copy if `bytes` is a part of a
- * larger buffer: a few bytes from Node.js's pool would keep all of its 64 KiB alive.
+ * larger buffer: a few bytes from Node.js's pool would keep all of its 64 KiB alive. A smaller pool would not
+ * help a client or an embedded node, whose process is not ours.
  */
 export function owned(bytes: Uint8Array): Uint8Array {
   const { length } = bytes;

@@ -1,4 +1,9 @@
-/** V8 and Node.js settings whose defaults do not suit a node. */
+/**
+ * V8 and Node.js settings whose defaults do not suit a node. The price is that an idle node keeps its garbage longer.
+ *
+ * A node serves at once: a warm-up on a scratch cluster would cost more CPU time than it saves. Less inlining would shorten
+ * the compiler's work, but would make a warm node slower.
+ */
 import { setFlagsFromString } from 'node:v8';
 import type { Clock } from '../../base/clock.ts';
 

@@ -4,6 +4,10 @@
  *
  * The queues are served by deficit round robin (Shreedhar and Varghese, 1995), one round in each turn of the event loop.
  * So a busy node does other work between rounds, and a node that only waits for a disk or a peer runs them back to back.
+ *
+ * A round does not wait for earlier writes to commit. A window of writes in flight would shield a quiet database better,
+ * but a fixed window limits throughput on a slow disk or across regions. A window that follows the commit latency mistakes
+ * the batching of a busy database for congestion.
  */
 import type { DatabaseNumber } from '../../base/brand.ts';
 import { writesInFlightMax } from '../../api/index.ts';

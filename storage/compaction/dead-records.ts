@@ -2,6 +2,7 @@
  * Decides where a compaction would speed up reads. A LevelDB iterator passes every dead record on its way: deletion
  * markers, and the versions that were deleted or overwritten. They may be far too small to matter for disk space.
  *
+ * The node samples reads. That needs no stored statistics, and so works after a restart and on tables of any release.
  * Time only picks the read to examine. The decision rests on counts, so a slow disk or machine causes no compaction.
  */
 import type { Disk } from '../disk/disk.ts';

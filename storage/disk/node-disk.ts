@@ -4,6 +4,7 @@
  * On Linux, durable writes use a second descriptor opened with O_DSYNC: one trip through libuv's thread pool, which
  * costs less time and CPU than write plus fdatasync, or than a worker thread. Other platforms make both calls: Windows
  * has no O_DSYNC, and on macOS it leaves the bytes in the drive's cache, whereas libuv's fdatasync uses F_FULLFSYNC.
+ * A synchronous write would let a stalled disk stop heartbeats.
  */
 import {
   close,

@@ -1,6 +1,7 @@
 /**
  * Lookups for surveys, off the main thread. LevelDB rewrites a table once 100 to 512 gets have passed it, but counts an
- * iterator only once for each MiB that it reads. So a probe seeks with an iterator.
+ * iterator only once for each MiB that it reads. So a probe seeks with an iterator. Clients keep using gets, which
+ * cost far less CPU.
  *
  * A seek for a missing key goes on to the next live key, through any number of dead records. After a long such seek,
  * probes use gets for a while: where so much is dead, a compaction is due anyway.

@@ -4,6 +4,9 @@
  * To change its streams a request must be sent again, and each stream then resumes from its own position. So a new stream
  * begins in a second request, and joins the main request only once it has settled. A stream that keeps failing, or that is
  * soon closed, never restarts the main request.
+ *
+ * A WebSocket would extend our HTTP server and every proxy's configuration, and a separate call that adds a stream would have
+ * to reach the same node. Only browsers share a request, because in workerd a response belongs to the request that fetched it.
  */
 import { multiplexedCallsMax, requestBytesMax, watchKeepAliveMs } from '../../../api/limits.ts';
 import type { Clock, Timer } from '../../../base/clock.ts';

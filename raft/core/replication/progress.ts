@@ -15,7 +15,7 @@
  *
  * A follower is *spare* if the last commit did not need it. Its entries are batched until the pending commit notice or
  * `spareWaitMs`, which saves it messages and fsyncs. If the other followers slow down, it gets the entries with the
- * notice, completes the quorum, and another becomes spare (docs/internals/decisions.md).
+ * notice, completes the quorum, and another becomes spare. That commit waits for the notice.
  */
 import { asLogIndex } from '../../../base/brand.ts';
 import type { LogIndex, MonotonicMs } from '../../../base/brand.ts';

@@ -1,6 +1,8 @@
 /**
  * The number of stored records in spans of keys that were counted before (D-11). Counts add the spans as they scan, and
  * apply keeps the numbers current. Nothing here is replicated or stored, so any span may be forgotten at any time.
+ * Counts in the replicated state would cost every write a lookup. A span that is written more than it is counted is
+ * dropped. A count in reverse, and the count check of a commit, always scan.
  */
 import type { KeyText } from '../model/keyspace.ts';
 import type { Span } from '../scan/range-scan.ts';

@@ -5,6 +5,9 @@
  * rehearsal gets further, for example from an old value to its pointers. An entry is applied in the turn of a rehearsal
  * that missed nothing. Meanwhile later entries are rehearsed on the same state, which is a good guess.
  *
+ * A list of keys for each command would repeat the logic of apply. Undoing an entry after a miss would save a run, but an
+ * incomplete undo would make replicas diverge.
+ *
  * No result depends on any of this: apply asks the engine for whatever is not here.
  */
 import type { LogIndex } from '../../../base/brand.ts';
