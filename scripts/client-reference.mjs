@@ -141,9 +141,27 @@ function functionOf(item, name = item.name) {
   ];
 }
 
+/** Another library calls these classes, and its manual describes their methods. */
+const stores = new Set(['KeyvKvorum', 'SessionStore', 'RateLimitStore']);
+
+function storeOf(item) {
+  const create = item.children.find((one) => one.kindOf(Kind.Constructor));
+  const methods = item.children.filter((one) => one.kindOf(Kind.Method));
+  return [
+    describe(item),
+    functionOf(create, `new ${item.name}`)[0],
+    `Methods, as in the library's own stores: ${methods.map(({ name }) => `\`${name}\``).join(', ')}.`,
+  ];
+}
+
+/** The comment of `KvTransaction` refers to `AtomicOperation` for these methods. */
+const repeated = new Set('mutate set delete deleteRange sum min max enqueue'.split(' '));
+
 function classOf(item) {
+  if (stores.has(item.name)) return storeOf(item);
   const members = (item.children ?? [])
     .filter((one) => !(one.kindOf(Kind.Constructor) && one.inheritedFrom))
+    .filter(({ name }) => item.name !== 'KvTransaction' || !repeated.has(name))
     .filter(({ name }) => !name.startsWith('[') || /dispose|iterator/i.test(name));
   const fields = members.filter((one) => !one.signatures).map((one) => one.getSignature ?? one);
   const methods = members
@@ -157,15 +175,8 @@ function classOf(item) {
         ...functionOf(method, name),
       ];
     });
-  const names = members.filter((one) => one.kindOf(Kind.Method) && !one.name.startsWith('['));
-  const links = names.map(({ name }) => `[${name}](#${(item.name + name).toLowerCase()}-method)`);
   mention(fields.flatMap(typesOf), item);
-  return [
-    describe(item),
-    ...(links.length > 5 ? [`Methods: ${links.join(', ')}.`] : []),
-    tableOf(fields, item),
-    ...methods.flat(),
-  ];
+  return [describe(item), tableOf(fields, item), ...methods.flat()];
 }
 
 function casesOf({ types, elementSummaries = [] }) {

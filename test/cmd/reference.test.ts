@@ -1,6 +1,6 @@
 /** Generates the references of the commands and settings from their help texts. `npm run docs` rewrites the pages. */
 import { Help } from 'commander';
-import type { Command, Option } from 'commander';
+import type { Argument, Command, Option } from 'commander';
 import { expect, test } from 'vitest';
 import { nodeSettings } from '../../cmd/config/settings.ts';
 import { notesOf } from '../../cmd/manual/help-layout.ts';
@@ -11,7 +11,7 @@ const program = declareCommands();
 const help = new Help();
 
 const linkTo = (command: Command): string =>
-  `[\`${nameOf(command)}\`](#${nameOf(command).replaceAll(' ', '-')})`;
+  `[\`${command.name()}\`](#${nameOf(command).replaceAll(' ', '-')})`;
 
 /** Turns plain text into Markdown, with flags and variables as code. */
 function prose(text: string): string {
@@ -29,11 +29,6 @@ function tableOf(heading: readonly string[], rows: readonly (readonly string[])[
   return [heading, heading.map(() => '---'), ...rows]
     .map((row) => `| ${row.map((cell) => cell.replaceAll('|', String.raw`\|`)).join(' | ')} |`)
     .join('\n');
-}
-
-function listOf(commands: readonly Command[]): string {
-  const rows = commands.map((command) => [linkTo(command), prose(command.description())]);
-  return tableOf(['Command', 'What it does'], rows);
 }
 
 const rowOf = (option: Option): readonly string[] => [
@@ -60,12 +55,61 @@ const sharedOptions = allOptions
   .filter((option, at, all) => option.long !== all[at - 1]?.long);
 const isShared = (option: Option): boolean => sharedOptions.some((each) => isSame(each, option));
 
+/** The commands whose notes a page of the manual has in more detail. The reference links to that page instead. */
+const guides: Readonly<Record<string, string>> = {
+  connect: '../guide/deno.md#connect-a-program',
+  console: '../guide/console.md',
+  kv: 'cli.md#keys',
+  'kv history': '../operations/undo.md#find-the-time',
+  'kv size': '../operations/disk-space.md#find-what-fills-the-disk',
+  'queue dlq': '../guide/queues.md#retry-a-job-and-see-its-failures',
+  'queue schedule': '../guide/schedules.md',
+  'db move': '../operations/groups.md#moves',
+  'db replace': '../operations/backup.md#replace-a-database',
+  doctor: '../operations/runbook.md#findings',
+  compact: '../operations/disk-space.md#get-space-back',
+  chaos: '../internals/testing.md#chaos',
+  'token create': '../operations/security.md#tokens',
+  'kv watch': '../guide/watch-queues.md',
+  import: '../operations/import-export.md',
+  export: '../operations/import-export.md#formats',
+  undo: '../operations/undo.md',
+  top: '../operations/monitoring.md#find-the-busy-keys',
+  'db quota': '../operations/tenants.md#quotas',
+  token: '../operations/security.md#tokens',
+  'token reset-admin': '../operations/security.md#reset-the-admin-token',
+  issuer: '../guide/sign-in.md',
+  setup: '../operations/server.md',
+  init: '../operations/deploy.md#three-hosts',
+  cert: '../operations/deploy.md#renew-the-certificates',
+  'backup save': '../operations/backup.md#save-a-backup',
+  'backup start': '../operations/backup.md#continuous-backup',
+  'backup restore': '../operations/backup.md#restore',
+  'cluster safe-to-stop': '../operations/health.md#is-it-safe-to-stop-a-node',
+  'cluster read-leases': '../operations/regions.md#read-leases',
+  'cluster recover': '../operations/recover.md#a-lost-majority',
+};
+
+const guideOf = (command: Command): string | undefined =>
+  guides[nameOf(command).replace('kvorum ', '')];
+const isExamples = (paragraph: string): boolean => /^Examples?:\n/.test(paragraph);
+
+/** Of a paragraph of examples, keeps the first example that is more than the command's name. */
+function shortenExamples(paragraph: string, command: Command): string {
+  if (!isExamples(paragraph)) return paragraph;
+  const lines = paragraph.split('\n').slice(1);
+  const example = lines.map((line) => line.trim()).find((line) => line !== nameOf(command));
+  return example === undefined ? '' : `Example: \`${example}\``;
+}
+
 /** Leaves out the paragraphs that an earlier command has. Indented lines become code blocks. */
 function formatNotes(command: Command): string {
   const all = descendantsOf(program);
   const earlier = new Set(all.slice(0, all.indexOf(command)).flatMap(notesOf));
   return notesOf(command)
     .filter((paragraph) => !earlier.has(paragraph))
+    .filter((paragraph) => guideOf(command) === undefined || isExamples(paragraph))
+    .map((paragraph) => shortenExamples(paragraph, command))
     .flatMap((paragraph) =>
       `${paragraph}\n`
         .split(/((?:^ {2}.*\n)+)/m)
@@ -77,32 +121,33 @@ function formatNotes(command: Command): string {
     .join('\n\n');
 }
 
+function rowOfArgument(argument: Argument): readonly string[] {
+  const name = argument.name() + (argument.variadic ? '...' : '');
+  return [
+    argument.required ? `\`<${name}>\`` : `\`[${name}]\``,
+    prose(help.argumentDescription(argument)),
+  ];
+}
+
 function sectionOf(command: Command): string {
   const options = optionsOf(command);
   const shared = options.filter(isShared).map(({ long }) => `\`${long}\``);
-  const subcommands = command.commands.map(
-    (child) => `[\`${child.name()}\`](#${nameOf(child).replaceAll(' ', '-')})`,
-  );
   return [
     `${command.parent === program ? '##' : '###'} ${nameOf(command)}`,
     `${prose(command.description()).replace(/^./, (first) => first.toUpperCase())}.`,
-    command.registeredArguments.length > 0
-      ? `\`\`\`text\n${help.commandUsage(command)}\n\`\`\``
-      : '',
-    subcommands.length > 0 ? `Commands: ${subcommands.join(', ')}.` : '',
-    tableOf(
-      ['Argument', 'Meaning'],
-      command.registeredArguments.map((one) => [
-        `\`${one.name()}\``,
-        prose(help.argumentDescription(one)),
-      ]),
-    ),
     nameOf(command) === 'kvorum start'
       ? 'Every [node setting](settings.md) is a flag of this command. The other flags are:'
       : '',
-    flagsOf(options.filter((option) => !isShared(option))),
-    shared.length > 0 ? `[Shared flags](#shared-flags): ${shared.join(', ')}.` : '',
+    tableOf(
+      ['Argument', 'Meaning'],
+      [
+        ...command.registeredArguments.map(rowOfArgument),
+        ...options.filter((option) => !isShared(option)).map(rowOf),
+      ],
+    ),
+    shared.length > 0 ? `Shared flags: ${shared.join(', ')}.` : '',
     formatNotes(command),
+    guideOf(command) === undefined ? '' : `See [the details](${guideOf(command)}).`,
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -119,12 +164,16 @@ test('every command, argument and flag has a description', () => {
 test('docs/reference/commands.md has every command and flag', async () => {
   const tasks = [...new Set(program.commands.map((command) => command.helpGroup()))];
   await expectGenerated('docs/reference/commands.md', {
-    overview: tasks
-      .map(
-        (task) =>
-          `**${task}**\n\n${listOf(program.commands.filter((one) => one.helpGroup() === task))}`,
-      )
-      .join('\n\n'),
+    overview: tableOf(
+      ['Task', 'Commands'],
+      tasks.map((task) => [
+        task.replace(/:$/, ''),
+        program.commands
+          .filter((one) => one.helpGroup() === task)
+          .map(linkTo)
+          .join(', '),
+      ]),
+    ),
     flags: flagsOf(program.options),
     sharedFlags: flagsOf(sharedOptions),
     commands: descendantsOf(program).map(sectionOf).join('\n\n'),
