@@ -1,5 +1,9 @@
 // Bundles client/web.ts into dist/web/index.js, with a source map that contains the sources, and each other entry
 // point of kvorum-web into a file beside it. dist/web/lazy has the same client, split for a browser's build.
+// One file loads faster than many modules. The build renames no property, so users run the program that the compiler checks.
+// The lazy client is an entry point of its own, because a dynamic import fails some builds, such as that of a web worker in
+// Vite 7, and a second download can fail after a deployment. test/system/clients/web/ runs the built file: add each new
+// method to the scenarios there.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';

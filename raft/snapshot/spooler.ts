@@ -1,6 +1,9 @@
 /**
  * The receiver's side of a spool (S-30 to S-32): stores the entries that are committed while a snapshot arrives, and
  * replays them into the log after the install. The spool is only a copy, so any failure discards it.
+ *
+ * In the log, these entries would count toward quorums and votes on a node that cannot lead for hours. They would also cost
+ * memory, and each start would read them all. The price is that the receiver writes them twice.
  */
 import { asLogIndex, asTerm } from '../../base/brand.ts';
 import type { LogIndex, Term } from '../../base/brand.ts';

@@ -4,6 +4,9 @@
  * A commit's ranges are scanned in a view, and tracked from then on. The commit is proposed with its verdict in a turn in
  * which no unapplied command may change a range. While one may, it waits for a *round*: until the log is applied up to its
  * present end. If one still may, the next round holds back the database's later commands, so that none is left (A-5).
+ *
+ * Failing the check instead would starve a transaction on a leaderboard, where any increment might enter the range. The price:
+ * transactions that each list an index on whole values and increment an indexed entry commit one after another.
  */
 import { limits } from '../../api/index.ts';
 import type { DatabaseNumber } from '../../base/brand.ts';

@@ -2,6 +2,9 @@
  * Gives priority to a transaction that keeps losing (A-15). Its commit waits for priority, and keeps it if the commit then
  * conflicts. Until the transaction's next commit is proposed, the leader holds back *rivals*: commits with checks that may
  * change what the transaction checks. The checks still decide, so priority may be lost or cut short at any time.
+ *
+ * A commit asks for priority, not a separate call: that commit already finds the leader, and its result proves that the rivals'
+ * earlier commits are applied. Holding back plain writes would let a client that dies with priority delay every writer of the key.
  */
 import { limits } from '../../api/index.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
