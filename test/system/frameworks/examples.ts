@@ -28,9 +28,6 @@ declare module '*/kvorum.js' {}
 declare module '*/auth.js' {
   export function useAuth(): { userId?: string | null; getToken(options?: { skipCache?: boolean }): Promise<string | null> };
 }
-declare module 'cloudflare:workers' {
-  export const env: { KV_URL: string; KV_TOKEN: string };
-}
 `;
 
 /** Maps file names to texts. Each example keeps its line numbers, so that an error points into the page. */

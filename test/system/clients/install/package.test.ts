@@ -245,10 +245,11 @@ test('the programs in docs/guide/client.md and data.md run', async () => {
     .map((name) => readFileSync(join(root, 'docs/guide', name), 'utf8'))
     .join('');
   const blocks = [...page.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => code);
-  const all = blocks
-    .join('\n')
-    .replace('127.0.0.1:4513', cluster?.nodes[0]?.endpoint ?? '')
-    .replace("token: '...'", `token: '${clusterToken}'`);
+  const env = {
+    DENO_KV_DEFAULT_PATH: cluster?.nodes[0]?.httpUrl,
+    DENO_KV_ACCESS_TOKEN: clusterToken,
+  };
+  const all = blocks.join('\n').replace('process.env', JSON.stringify(env));
   writeFileSync(join(project, 'page.js'), all);
   const output = await run(process.execPath, ['page.js']);
   expect(blocks.length).toBeGreaterThan(8);
