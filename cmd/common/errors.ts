@@ -42,6 +42,7 @@ type Refusal = {
     | 'AFTER_END'
     | 'LOG_BROKEN'
     | 'MOVED_AWAY'
+    | 'NO_IDENTITY'
     | 'OTHER_GROUP'
     | 'TWO_HISTORIES';
   readonly time?: string;
@@ -56,7 +57,10 @@ export function withRefusal<Type extends Error>(error: Type, refusal: Refusal | 
 }
 
 export function refusalOf(error: unknown): Refusal | undefined {
-  return error instanceof Error ? refusals.get(error) : undefined;
+  if (!(error instanceof Error)) return undefined;
+  return 'reason' in error && error.reason === 'NO_IDENTITY'
+    ? { reason: error.reason }
+    : refusals.get(error);
 }
 
 export type Failure = Partial<Refusal> & {

@@ -26,6 +26,15 @@ export class BackupError extends KvorumError {
   }
 }
 
+/** The reason lets the console say this without naming a flag. */
+export class NoIdentityError extends BackupError {
+  readonly reason = 'NO_IDENTITY';
+
+  constructor(name: string) {
+    super('INVALID_ARGUMENT', `${name} is encrypted; pass --identity with its key`);
+  }
+}
+
 export function damaged(name: string, reason: string): BackupError {
   return new BackupError('CORRUPTION', `${name} is damaged: ${reason}`);
 }

@@ -1,6 +1,6 @@
 /** Encrypts whole archives with age. The library is loaded on first use. */
 import { reasonOf } from '../../../base/errors.ts';
-import { BackupError, damaged } from '../errors.ts';
+import { BackupError, damaged, NoIdentityError } from '../errors.ts';
 import type { Bytes } from './byte-reader.ts';
 
 export const ageMagic = Buffer.from('age-encryption.org/');
@@ -65,8 +65,7 @@ export async function* decrypt(
   identities: readonly string[],
   name: string,
 ): Bytes {
-  if (identities.length === 0)
-    throw new BackupError('INVALID_ARGUMENT', `${name} is encrypted; pass --identity with its key`);
+  if (identities.length === 0) throw new NoIdentityError(name);
   const { Decrypter } = await import('age-encryption');
   const decrypter = new Decrypter();
   for (const identity of identities) decrypter.addIdentity(identity);

@@ -1,13 +1,19 @@
 import { expect, test } from 'vitest';
+import { describeFailure } from '../../../../cmd/common/errors.ts';
+import { NoIdentityError } from '../../../../storage/backup/errors.ts';
 import { explainFailure, nearestTime } from '../../../../tools/console/server/backups/refusals.ts';
 
 test.each([
-  ['INVALID_ARGUMENT', 'a.age is encrypted; pass --identity with its key', /has no key for it/],
   ['NOT_FOUND', 'it is not covered; omit --at', /^it is not covered$/],
   ['NOT_FOUND', 'no "a--b". Pass --at 1, or ask\nsecond', /^no "a--b"\. second$/],
   ['USAGE', '--cluster: no such backup', /refused with USAGE/],
 ])('%s: "%s" loses its flags', (code, message, words) => {
   expect(explainFailure({ code, message, isRefused: true })).toMatch(words);
+});
+
+test("a backup without its key is explained by the command's reason", () => {
+  const failure = describeFailure(new NoIdentityError('a.age'), { writes: false });
+  expect(explainFailure({ ...failure, isRefused: true })).toMatch(/has no key for it/);
 });
 
 test.each([

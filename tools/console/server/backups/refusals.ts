@@ -29,8 +29,8 @@ export function explainRestore(failure: CommandFailure, request: RestoreRequest)
   }
 }
 
-export function explainFailure({ code, message }: CommandFailure): string {
-  if (code === 'INVALID_ARGUMENT' && message.includes(' --identity '))
+export function explainFailure({ code, reason, message }: CommandFailure): string {
+  if (reason === 'NO_IDENTITY')
     return 'the backup is encrypted, and the console has no key for it; "kvorum help console" shows how to start the console with the key';
   // A failure without a reason keeps its cause, and loses its advice for the command line.
   const clauses = message
