@@ -46,6 +46,8 @@ export function startAccess(config: NodeConfig, deps: NodeAccessDeps): NodeAcces
   const { clusterId, gateway } = parts;
   const reads = (): CatalogReads => parts.stores.stateMachine.catalog;
   const catalog = new CatalogService({
+    findKeysProblem: async (issuer): Promise<string | undefined> =>
+      await issuerKeys.findProblem(issuer),
     gateway,
     clock,
     random,

@@ -26,6 +26,8 @@ const checkMs = 10_000;
 const demand = { burst: 3, gapMs: 10_000 };
 /** How long a token waits for new keys. The fetch goes on. */
 const waitMsMax = 3000;
+/** How long a listing waits for a fetch. A later listing has the result of a slower one. */
+const listingWaitMs = 1000;
 const pollMs = 20;
 const commitMsMax = 10_000;
 /** A shorter outage of a provider is no cause for a warning. */
@@ -90,6 +92,16 @@ export class IssuerKeys {
     // This node may apply the change later than the group that committed it.
     while (this.#isCurrent(issuer) && clock.monotonic() < now + waitMsMax)
       await pause(clock, pollMs);
+  }
+
+  /** Returns why this node cannot refresh the issuer's keys, if the last attempt failed. Never rejects. */
+  async findProblem(issuer: StoredIssuer): Promise<string | undefined> {
+    const { clock } = this.#deps;
+    if (issuer.keysUrl === '') return undefined;
+    const fetches = this.#fetchesOf(issuer);
+    if (clock.monotonic() >= fetches.startedAt + demand.gapMs)
+      await within(clock, listingWaitMs, this.#refresh(issuer));
+    return fetches.failure?.reason;
   }
 
   stop(): void {

@@ -37,8 +37,8 @@ export class SigningKeyClient {
     return await this.#client.call(signingKeyMethods.SetIssuer, request);
   }
 
-  async listIssuers(): Promise<readonly wire.Issuer[]> {
-    return (await this.#client.call(signingKeyMethods.ListIssuers, {})).issuers;
+  async listIssuers(request: wire.IListIssuersRequest = {}): Promise<readonly wire.Issuer[]> {
+    return (await this.#client.call(signingKeyMethods.ListIssuers, request)).issuers;
   }
 
   /** Returns false if there is no such issuer. */

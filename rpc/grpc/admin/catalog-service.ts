@@ -18,7 +18,12 @@ import {
 import type { CatalogReads, ClientCommand, Token } from '../../../storage/index.ts';
 import { defaultDatabaseId, formatUuid, tokenLimits } from '../../../api/model/index.ts';
 import type { LoadPlace, Quota, Usage } from '../../../api/model/index.ts';
-import { LocalReads, type Gateway, type ClusterCatalog } from '../../../service/index.ts';
+import {
+  LocalReads,
+  type Gateway,
+  type ClusterCatalog,
+  type IssuerKeys,
+} from '../../../service/index.ts';
 import {
   decodeCreateToken,
   decodeLoadDatabase,
@@ -67,6 +72,8 @@ export type CatalogServiceDeps = {
   readonly usage?: DatabaseUsage;
   /** Runs before a caller's revocation, which fails if this rejects. */
   readonly beforeRevoking?: (id: string, deadline: MonotonicMs) => Promise<void>;
+  /** Absent: listings report no failed fetch of an issuer's keys. */
+  readonly findKeysProblem?: IssuerKeys['findProblem'];
   /** Names the proxy for key sets. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined;
 };
@@ -109,6 +116,7 @@ export class CatalogService {
     this.signingKeys = new SigningKeyService(keyDeps);
     this.issuers = new IssuerService({
       ...keyDeps,
+      findKeysProblem: deps.findKeysProblem,
       fetchKeys: async (url) => await fetchKeySet(url, deps.clock, deps.environment),
       discoverKeysUrl: async (name) => await discoverKeysUrl(name, deps.clock, deps.environment),
     });

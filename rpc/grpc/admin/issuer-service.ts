@@ -38,6 +38,7 @@ const namedOthersMax = 10;
 type Deps = KeyServiceDeps & {
   readonly fetchKeys: (url: string) => Promise<Issuer['keys']>;
   readonly discoverKeysUrl: (issuer: string) => Promise<string>;
+  readonly findKeysProblem?: ((issuer: StoredIssuer) => Promise<string | undefined>) | undefined;
 };
 
 export class IssuerService {
@@ -91,7 +92,12 @@ export class IssuerService {
         const hadRules = stored.some((each) => each.name === name && each.rules !== undefined);
         if (hadRules && rules === undefined) throw keptRules();
         const keysUrl = isFetched ? givenUrl || (await this.#discover(name)) : '';
-        const keys = isFetched ? await this.#deps.fetchKeys(keysUrl) : readKeySet(request.keys);
+        const kept = request.keepKeys
+          ? stored.find((each) => each.name === name && each.keysUrl === keysUrl)?.keys
+          : undefined;
+        const keys = isFetched
+          ? (kept ?? (await this.#deps.fetchKeys(keysUrl)))
+          : readKeySet(request.keys);
         // The token may have been revoked during the fetch.
         grant.recheck();
         // Stored empty rules would make every later request state its rules.
@@ -122,12 +128,19 @@ export class IssuerService {
   }
 
   async listIssuers(
-    _: unknown,
+    { checkKeys }: wire.IListIssuersRequest,
     deadline: MonotonicMs,
     grant: Grant,
   ): Promise<wire.IListIssuersResponse> {
     await authorizeKeyCall(grant, deadline, this.#deps);
-    return { issuers: this.#deps.catalog().issuersOf(grant.database).map(toWireIssuer) };
+    const { catalog, findKeysProblem } = this.#deps;
+    const issuers = catalog()
+      .issuersOf(grant.database)
+      .map(async (issuer) => ({
+        keysProblem: (checkKeys === true ? await findKeysProblem?.(issuer) : undefined) ?? '',
+        ...toWireIssuer(issuer),
+      }));
+    return { issuers: await Promise.all(issuers) };
   }
 
   removeIssuer(request: wire.RemoveIssuerRequest): Action<Promise<wire.IRemoveIssuerResponse>> {

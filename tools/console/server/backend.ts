@@ -1,4 +1,4 @@
-/** How routes reach the cluster or the embedded node. Every call carries the console's one token, which no route sees. */
+/** How routes reach the cluster or the embedded node. No route sees the console's one token. */
 import type { NodeStatus } from '../../../api/index.ts';
 import type { Clock } from '../../../base/clock.ts';
 import {
@@ -40,6 +40,8 @@ export type Cluster = {
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
   httpPort(endpoint: string, timeoutMs: number): Promise<number>;
+  /** A client without the token, as a command on this machine is. The caller closes it. */
+  openWithoutToken(database: string | undefined): KvorumClient;
   /** The absolute path of a private CA's certificate. */
   readonly caFile: string | undefined;
   /** The CAs that replace the default ones, in PEM. */
@@ -112,6 +114,10 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       listGroups: async (group) => await cluster.listGroupsAt(group),
       status,
       httpPort: async (endpoint, timeoutMs) => await cluster.httpPort(endpoint, timeoutMs),
+      openWithoutToken: (given) => {
+        const database = given === undefined ? defaultDatabase : requireDatabaseName(given);
+        return new ClusterClient({ ...options, token: undefined, database }, deps);
+      },
       caFile: options.caFile,
       ca: options.tls?.ca,
       backups,

@@ -16,6 +16,7 @@ const key = makeKey('key');
 const keys = JSON.stringify({ keys: [{ ...JSON.parse(key.stored.publicKey), kid: 'key' }] });
 const browser = useBrowser();
 let cluster, origin, script;
+let isProviderDown = false;
 
 const site = createServer(({ url }, response) => {
   const [type, text] = {
@@ -26,7 +27,7 @@ const site = createServer(({ url }, response) => {
     '/jwks': ['application/json', keys],
     '/main.js': ['text/javascript', script],
   }[url] ?? ['text/html', '<!doctype html><body><script type="module" src="/main.js"></script>'];
-  response.writeHead(200, { 'content-type': type }).end(text);
+  response.writeHead(isProviderDown ? 503 : 200, { 'content-type': type }).end(text);
 });
 
 beforeAll(async () => {
@@ -139,6 +140,28 @@ test('an edit keeps fixed keys and odd settings, and overwrites no other change'
   await field('Issuer').fill('fixed');
   await press('Save');
   await page.getByText('already trusts this issuer').waitFor();
+});
+
+test('warns of a failing provider, saves meanwhile, and keeps the card when a refresh fails', async () => {
+  expect((await kvorum('issuer', 'set', origin, '--audience=app', '--read=users/$sub')).code).toBe(
+    0,
+  );
+  isProviderDown = true;
+  onTestFinished(() => void (isProviderDown = false));
+  const { page, press, field, save } = await open('/issuers');
+  const card = page.getByRole('region', { name: origin });
+  await card.getByText(/cannot fetch the provider’s keys.*503/).waitFor();
+  await press(`Edit ${origin}`);
+  await field('Require').fill('aal=aal2');
+  await field('May write').fill('/');
+  await page.getByRole('dialog').getByText('change and delete the whole database').waitFor();
+  await save();
+  await card.getByText('change and delete the whole database').waitFor();
+  expect([await statusOf({}), await statusOf({ aal: 'aal2' })]).toEqual([401, 200]);
+  await page.route(/\/api\/issuers/, async (route) => await route.abort());
+  await page.getByText('This may be out of date').waitFor();
+  expect([await card.count(), await page.getByText('trusts no issuer').count()]).toEqual([1, 0]);
+  expect((await kvorum('issuer', 'remove', origin)).code).toBe(0);
 });
 
 /** Opens the program that Connect shows for `runtime`, as the user `sub`. `main` makes an entry point of its text. */

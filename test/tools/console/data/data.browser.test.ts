@@ -88,8 +88,10 @@ test('creates and edits an entry, and a concurrent change appears beside the dra
   await dialog.getByRole('region', { name: 'Stored now' }).getByText('"theirs"').waitFor();
   expect(await button('Save').isDisabled()).toBe(true);
   await expectAccessible(page);
-  await page.keyboard.press('Escape');
-  await page.getByRole('dialog', { name: 'Discard your draft?' }).getByText('Cancel').click();
+  await Promise.all([
+    page.waitForEvent('dialog').then(async (question) => await question.dismiss()),
+    page.keyboard.press('Escape'),
+  ]);
   expect(await dialog.getByLabel('Your draft').inputValue()).toBe('"mine"');
 
   vi.spyOn(store.kv, 'atomic').mockRejectedValueOnce(callError('OUTCOME_UNKNOWN', 'unknown'));
@@ -346,4 +348,49 @@ test('a long first part of a key leaves room for the parts that tell rows apart'
   ];
   expect(own.width).toBeGreaterThan(5);
   expect(own.x + own.width).toBeLessThan(row.x + row.width);
+});
+
+test('an import names its database, outlasts a lost status, and shows only its own result', async () => {
+  const { page, button, dialog } = await open('/data', async () => {});
+  await page.setViewportSize({ width: 1280, height: 580 });
+  await button('Import').click();
+  await dialog.getByText('Database: default').waitFor();
+  await dialog.getByText('Types, encoding and separators').click();
+  const choose = async (name: string) =>
+    await dialog
+      .getByLabel('File', { exact: true })
+      .setInputFiles({ name, mimeType: 'text/csv', buffer: Buffer.from('id,n\n1,2\n2,3\n') });
+  await choose('a.csv');
+  await dialog.getByLabel('Key', { exact: true }).fill('t/{id}');
+  const statusPath = /\/transfers\/[\da-f-]+$/;
+  await page.route(statusPath, async (route) => await route.abort());
+  await button('Import').click();
+  await dialog.getByText('Progress unknown').waitFor();
+  const [question] = await Promise.all([
+    page
+      .waitForEvent('dialog')
+      .then(async (asked) => await asked.dismiss().then(() => asked.message())),
+    button('Stop').click(),
+  ]);
+  expect(question).toContain('The import stops');
+  await page.unroute(statusPath);
+  const result = await dialog.getByText('Imported 2 entries').boundingBox();
+  expect(result.y + result.height).toBeLessThan((await button('Close').boundingBox()).y);
+  await choose('b.csv');
+  await dialog.getByText('Imported 2 entries').waitFor({ state: 'detached' });
+});
+
+test('a filter counts its matches, and suggests why there are none', async () => {
+  const { page, button } = await open('/data?prefix=t&field=n&op=lt&value=70', async (store) => {
+    await store.fill(
+      't',
+      range(90).map((n) => ({ n, 'Nr.': String(n) })),
+    );
+  });
+  await page.getByText('70 matches').waitFor();
+  await button('Nr.').waitFor();
+  await button('n < 70').click();
+  await page.getByLabel('Field').selectOption({ label: 'Nr.' });
+  await button('Apply').click();
+  await page.getByText('Nr. holds numbers as text').waitFor();
 });

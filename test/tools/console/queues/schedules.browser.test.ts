@@ -70,3 +70,48 @@ test('a schedule is run now, refuses an overlap, and shows its runs', async () =
   await click('Close');
   await page.getByRole('cell', { name: 'failed', exact: true }).waitFor();
 });
+
+test('a dialog keeps its queue, sends once, and reports a change that did nothing', async () => {
+  const backend = await openMemoryBackend();
+  const { queues } = backend.database(undefined);
+  const payload = Uint8Array.of(0xff, 0x0f, 0x30);
+  const send = async (topic: string) =>
+    await queues.send({ topic, payload, delayMs: 0, deduplicationKey: new Uint8Array() });
+  const long = 'q'.repeat(128);
+  await send(long);
+  const page = await browser.open((await serveConsole(backend)).link('/queues'));
+  const button = (name: string) => page.getByRole('button', { name, exact: true }).first();
+  const dialog = page.getByRole('dialog');
+  await button('Purge').click();
+  await dialog.getByText('Undelivered messages stay').waitFor();
+  await send('a');
+  await page.getByRole('link', { name: 'a', exact: true }).waitFor();
+  await button('Delete all waiting messages').click();
+  await page.getByText('1 message deleted').waitFor();
+  expect(await queues.peek('a', 9)).toHaveLength(1);
+
+  await button('Send message').click();
+  await dialog.getByLabel('Value').fill('1');
+  await button('Send').dblclick();
+  await page.getByText('Message sent').waitFor();
+  expect(await queues.peek(long, 9)).toHaveLength(1);
+  await page.getByRole('link', { name: long }).waitFor();
+  const last = await page.getByRole('columnheader', { name: 'Undelivered' }).boundingBox();
+  expect(last.x + last.width).toBeLessThan(1280);
+
+  const backoffSchedule = { intervalsMs: [] };
+  await queues.setSchedule({
+    name: 's',
+    cron: '@yearly',
+    payload,
+    skipIfQueued: true,
+    backoffSchedule,
+  });
+  await queues.runSchedule('s');
+  await queues.reject((await queues.receive({ waitMs: 20_000 })).messages[0].delivery, 'no');
+  await queues.runSchedule('s');
+  await page.getByRole('link', { name: '(no name)' }).click();
+  await button('Retry').click();
+  await button('Retry 1 message').click();
+  await dialog.getByText('No message was queued again').waitFor();
+});

@@ -6,11 +6,12 @@ import { findUnsafeClaims, valueOfRule, type IndexCondition } from '../../../../
 import { parseWhere, whereToJson } from '../../../../api/tagged-json/index.ts';
 import { reasonOf } from '../../../../base/errors.ts';
 import { SigningKeyClient } from '../../../../client/core/index.ts';
-import type { Backend } from '../backend.ts';
+import type { Backend, Cluster } from '../backend.ts';
+import { hasCode } from '../data/entries.ts';
 import { pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError, invalidRequest } from '../errors.ts';
 import { readBody } from '../input.ts';
-import type { Issuer } from './types.ts';
+import type { Issuer, IssuerRights } from './types.ts';
 
 const unguarded =
   'An older release has stored this issuer, so it admits anonymous users and pending sessions unless a rule refuses them. Edit and save the issuer.';
@@ -43,7 +44,13 @@ export function issuerRoutes(backend: Backend): Hono {
     return new SigningKeyClient(backend.database(c.req.query('db')).kv);
   };
   return new Hono()
-    .get('/', async (c) => c.json((await clientOf(c).listIssuers()).map(describeIssuer)))
+    .get('/', async (c) => {
+      const checkKeys = c.req.query('check') !== undefined;
+      return c.json((await clientOf(c).listIssuers({ checkKeys })).map(describeIssuer));
+    })
+    .get('/rights', async (c) =>
+      c.json<IssuerRights>({ mayFetchKeys: (await findRole(backend.cluster())) !== 'confined' }),
+    )
     .post('/', async (c) => {
       const { createdMs, ...body } = await readBody(c, setBody);
       const [require, refuse] = [
@@ -59,7 +66,15 @@ export function issuerRoutes(backend: Backend): Hono {
         (each) => each?.length,
       );
       const rules = hasRules ? { require, refuse } : { require: undefined, refuse: undefined };
-      await client.setIssuer({ ...body, read, write, ...rules });
+      const cluster = backend.cluster();
+      // The nodes of `kvorum up` take a URL of keys from any program on their machine, but not with their own token.
+      const local =
+        body.keys === '' && (await findRole(cluster).catch(() => undefined)) === 'local'
+          ? cluster.openWithoutToken(c.req.query('db'))
+          : undefined;
+      await (local ? new SigningKeyClient(local) : client)
+        .setIssuer({ ...body, read, write, ...rules, keepKeys: true })
+        .finally(() => local?.close());
       return c.json({});
     })
     .delete('/', async (c) => {
@@ -67,6 +82,16 @@ export function issuerRoutes(backend: Backend): Hono {
       await clientOf(c).removeIssuer(name);
       return c.json({});
     });
+}
+
+/** `local`: the console may administer the cluster, but only because the cluster has no admin token. */
+async function findRole({ catalog }: Cluster): Promise<'admin' | 'local' | 'confined'> {
+  try {
+    return (await catalog.tokens({ database: '', limit: 1 })).length > 0 ? 'admin' : 'local';
+  } catch (error) {
+    if (hasCode(error, 'PERMISSION_DENIED')) return 'confined';
+    throw error;
+  }
 }
 
 function outdated(isNew: boolean): ApiError {
@@ -89,7 +114,18 @@ function describeIssuer(
 ): Issuer {
   const { name, audiences, keysUrl, keys, keyIds, read, write, require, refuse, createdMs } =
     issuer;
-  const { allowAnonymous, allowPending, trustedClaims, guarded } = issuer;
+  const { allowAnonymous, allowPending, trustedClaims, guarded, keysProblem } = issuer;
+  const warnings = [
+    keysProblem !== '' &&
+      `A node cannot fetch the provider’s keys. The stored keys stay valid, but tokens of a new key will be refused. ${keysProblem}`,
+    write.some(({ length }) => length === 0) &&
+      'Every user of this issuer may change and delete the whole database.',
+    read.some(({ length }) => length === 0) &&
+      'Every user of this issuer may read the whole database.',
+    ...(guarded
+      ? []
+      : [unguarded, ...findUnsafeClaims({ read, write, rules: { require, refuse } }, [])]),
+  ];
   return {
     name,
     audiences,
@@ -103,9 +139,7 @@ function describeIssuer(
     allowAnonymous,
     allowPending,
     trustedClaims,
-    warnings: guarded
-      ? []
-      : [unguarded, ...findUnsafeClaims({ read, write, rules: { require, refuse } }, [])],
+    warnings: warnings.filter((warning) => warning !== false),
     createdMs,
   };
 }

@@ -1,5 +1,6 @@
 /**
- *   GET    /api/issuers?db=   -> Issuer[]
+ *   GET    /api/issuers?db=   -> Issuer[]; with &check, a node tries to fetch their keys
+ *   GET    /api/issuers/rights -> IssuerRights
  *   POST   /api/issuers?db=   IssuerChange
  *   DELETE /api/issuers?db=   { name }
  */
@@ -18,11 +19,12 @@ export type IssuerSettings = Readonly<
 
 export type Issuer = IssuerSettings & {
   readonly keyCount: number;
-  /** Only an issuer that an older release has stored has any. */
   readonly warnings: readonly string[];
   /** Differs after any change of the settings. */
   readonly createdMs: number;
 };
+
+export type IssuerRights = { readonly mayFetchKeys: boolean };
 
 /** `createdMs` is that of the issuer which was edited, and absent for a new issuer. */
 export type IssuerChange = IssuerSettings & { readonly createdMs?: number | undefined };

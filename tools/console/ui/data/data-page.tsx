@@ -4,19 +4,18 @@ import './table/table.css';
 import './value.css';
 import './dialogs.css';
 import './history/history.css';
-import { useRef, useState } from 'react';
+import { useRef } from 'react';
 import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
-import type { Part } from '../../server/data/types.ts';
-import { useSession } from '../api/index.ts';
-import { Badge, Button, EmptyState, Icon, Loaded, PageHeader } from '../components/index.ts';
+import { hasData, useSession } from '../api/index.ts';
+import { Badge, Button, EmptyState, Icon, PageHeader, Show } from '../components/index.ts';
+import { useOpenDialog } from '../components/index.ts';
 import { ConnectDialog } from '../connect/connect.tsx';
 import { CreateIndexDialog } from '../indexes/create-dialog.tsx';
 import { useIndexes } from '../indexes/use-indexes.ts';
 import { DatabaseSelect } from './database-select.tsx';
 import { DeleteFolderDialog } from './delete-dialogs.tsx';
 import { Editor } from './editor.tsx';
-import type { EditorStart } from './editor.tsx';
 import { EntryPane } from './entry-pane.tsx';
 import { Breadcrumbs, Pager } from './folder-bars.tsx';
 import { GoTo } from './go-to.tsx';
@@ -24,6 +23,7 @@ import { PrefixHistory } from './history/prefix-history.tsx';
 import { useKeyDown } from './key-down.ts';
 import { useFolder, useIsReadOnly, useLiveUpdates } from './queries.ts';
 import { FilterBar } from './table/filters.tsx';
+import { Hints } from './table/hints.tsx';
 import { KeyTable } from './table/key-table.tsx';
 import { pathsIn, sheetOf } from './table/lines.ts';
 import type { Sheet } from './table/lines.ts';
@@ -33,29 +33,24 @@ import { useSearch } from './table/use-search.ts';
 import type { SearchProgress } from './table/use-search.ts';
 import { ExportDialog, ImportDialog } from './transfer-dialogs.tsx';
 import { fieldsOf, hrefOf, isSearch, pathOf, useView } from './view.ts';
-import type { Db, View } from './view.ts';
-
-/** A dialog keeps the database and keys that it was opened for, whatever the browser's Back button does. */
-type Task =
-  | ({ readonly kind: 'edit' } & EditorStart)
-  | {
-      readonly kind: 'index';
-      readonly db: Db;
-      readonly prefix: string;
-      readonly fields: readonly string[];
-    }
-  | { readonly kind: 'connect' | 'import'; readonly db: Db }
-  | { readonly kind: 'export' | 'delete'; readonly db: Db; readonly parts: readonly Part[] };
+import type { View } from './view.ts';
 
 export function DataPage(): ReactNode {
   const view = useView();
   const { db, prefix } = view;
   const isReadOnly = useIsReadOnly(db);
   const session = useSession();
-  const [task, setTask] = useState<Task>();
-  const onClose = (): void => setTask(undefined);
+  const open = useOpenDialog();
+  const connect = (): void => {
+    const database = { name: db ?? session.database ?? undefined };
+    open((onClose) => (
+      <ConnectDialog database={database} isReadOnly={isReadOnly} onClose={onClose} />
+    ));
+  };
   const create = (): void =>
-    setTask({ kind: 'edit', db, path: prefix && `${prefix}/`, entry: null });
+    open((onClose) => (
+      <Editor start={{ db, path: prefix && `${prefix}/`, entry: null }} onClose={onClose} />
+    ));
   const badges = (
     <>
       <DatabaseSelect db={db} onChange={(name) => navigate(hrefOf({ db: name, prefix: '' }))} />
@@ -72,38 +67,31 @@ export function DataPage(): ReactNode {
       <PageHeader title="Data" badge={badges}>
         <GoTo db={db} />
         {session.target.kind === 'cluster' && (
-          <Button
-            icon="link"
-            onClick={() => setTask({ kind: 'connect', db: db ?? session.database ?? undefined })}
-          >
+          <Button icon="link" onClick={connect}>
             Connect
           </Button>
         )}
-        <Button icon="upload" disabled={isReadOnly} onClick={() => setTask({ kind: 'import', db })}>
+        <Button
+          icon="upload"
+          disabled={isReadOnly}
+          onClick={() => open((onClose) => <ImportDialog db={db} onClose={onClose} />)}
+        >
           Import
         </Button>
         <Button variant="primary" icon="plus" disabled={isReadOnly} onClick={create}>
           New entry
         </Button>
       </PageHeader>
-      <Browser key={db} view={view} isReadOnly={isReadOnly} onTask={setTask} />
-      {task?.kind === 'connect' && (
-        <ConnectDialog database={{ name: task.db }} isReadOnly={isReadOnly} onClose={onClose} />
-      )}
-      {task?.kind === 'edit' && <Editor start={task} onClose={onClose} />}
-      {task?.kind === 'index' && <CreateIndexDialog {...task} onClose={onClose} />}
-      {task?.kind === 'import' && <ImportDialog db={task.db} onClose={onClose} />}
-      {task?.kind === 'export' && <ExportDialog {...task} onClose={onClose} />}
-      {task?.kind === 'delete' && <DeleteFolderDialog {...task} onClose={onClose} />}
+      <Browser key={db} view={view} isReadOnly={isReadOnly} />
     </div>
   );
 }
 
-type BrowserProps = { view: View; isReadOnly: boolean; onTask: (task: Task) => void };
-
-function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
+function Browser({ view, isReadOnly }: { view: View; isReadOnly: boolean }): ReactNode {
   const { db, prefix, key } = view;
-  const indexes = useIndexes(db).data ?? [];
+  const open = useOpenDialog();
+  const listed = useIndexes(db);
+  const indexes = hasData(listed) ? listed.data : [];
   const usable = indexes.filter(
     (index) =>
       pathOf(index.prefix) === prefix && fieldsOf(view).some((field) => field === index.fields[0]),
@@ -111,18 +99,20 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
   const folder = useFolder(view);
   const search = useSearch(view, usable.map(({ name, state }) => `${name} ${state}`).join());
   const { progress } = search;
-  const folderSheet = folder.data && sheetOf(folder.data);
+  const folderSheet = hasData(folder) ? sheetOf(folder.data) : undefined;
   // The folder stays while the first search loads, so that the sorted column keeps the focus.
-  const showsSearch = isSearch(view) && !(search.query.isPending && folderSheet);
-  const { query, sheet } = showsSearch ? search : { query: folder, sheet: folderSheet };
+  const showsSearch = isSearch(view) && !(search.reading.state === 'loading' && folderSheet);
+  const { reading, sheet } = showsSearch ? search : { reading: folder, sheet: folderSheet };
   const selection = useSelection(sheet);
   /** The index whose own keys are shown. They change with its entries. */
   const shownIndex = indexes.find(
     ({ path, state }) => state === 'ready' && path === prefix.split('/')[0],
   );
   const watched = shownIndex ? pathOf(shownIndex.prefix) : prefix;
-  const isLive =
-    useLiveUpdates({ db, prefix: watched }) && !query.isError && progress?.isLive !== false;
+  const updates = useLiveUpdates({ db, prefix: watched });
+  const isLive = updates === 'open' && reading.state === 'current' && progress?.isLive !== false;
+  const isStarting =
+    updates === 'connecting' || (updates === 'open' && reading.state === 'loading');
   const cameFromRef = useRef<string>(undefined);
   const { prefix: parts = [], lines = [], previous = null, next = null } = sheet ?? {};
   const hasRows = lines.some((line) => line.parts.length > 0);
@@ -146,8 +136,8 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
         <Breadcrumbs view={view} parts={sheet?.prefix} />
         {shownIndex && <Badge tone="accent">Index</Badge>}
         {!showsHistory && (
-          <Badge tone={isLive ? 'ok' : 'warning'} dot>
-            {isLive ? 'Live' : 'Not live'}
+          <Badge tone={isLive ? 'ok' : isStarting ? 'neutral' : 'warning'} dot>
+            {isLive ? 'Live' : isStarting ? 'Connecting' : 'Not live'}
           </Badge>
         )}
         <Button
@@ -166,7 +156,9 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           icon="download"
           title={hint}
           disabled={!isWhole}
-          onClick={() => onTask({ kind: 'export', db, parts })}
+          onClick={() =>
+            open((onClose) => <ExportDialog db={db} parts={parts} onClose={onClose} />)
+          }
         >
           Export
         </Button>
@@ -176,7 +168,9 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           icon="trash"
           title={hint}
           disabled={!isWhole || isReadOnly}
-          onClick={() => onTask({ kind: 'delete', db, parts })}
+          onClick={() =>
+            open((onClose) => <DeleteFolderDialog db={db} parts={parts} onClose={onClose} />)
+          }
         >
           {parts.length === 0 ? 'Delete all' : 'Delete prefix'}
         </Button>
@@ -187,7 +181,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
       <div
         className="folder"
         hidden={showsHistory}
-        aria-busy={query.isPlaceholderData || showsSearch !== isSearch(view)}
+        aria-busy={(hasData(reading) && reading.isPrevious) || showsSearch !== isSearch(view)}
       >
         <FilterBar
           key={prefix}
@@ -203,10 +197,14 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
             progress={progress}
             indexes={usable}
             isReadOnly={isReadOnly}
-            onCreateIndex={(fields) => onTask({ kind: 'index', db, prefix, fields })}
+            onCreateIndex={(fields) =>
+              open((onClose) => (
+                <CreateIndexDialog db={db} prefix={prefix} fields={fields} onClose={onClose} />
+              ))
+            }
           />
         )}
-        <Loaded<unknown> query={query}>
+        <Show<unknown> reading={reading}>
           {() =>
             sheet && (
               <>
@@ -222,11 +220,17 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
                   )}
                   {!hasRows && <NoKeys sheet={sheet} progress={progress} />}
                 </div>
-                {hasKeys && <Pager view={{ ...view, prefix: pathOf(parts) }} sheet={sheet} />}
+                {hasKeys && (
+                  <Pager
+                    view={{ ...view, prefix: pathOf(parts) }}
+                    sheet={sheet}
+                    isWhole={progress?.state === 'done' && (previous ?? next) === null}
+                  />
+                )}
               </>
             )
           }
-        </Loaded>
+        </Show>
       </div>
       {key !== undefined && (
         <EntryPane
@@ -234,7 +238,7 @@ function Browser({ view, isReadOnly, onTask }: BrowserProps): ReactNode {
           view={view}
           path={key}
           isReadOnly={isReadOnly}
-          onEdit={(start) => onTask({ kind: 'edit', ...start })}
+          onEdit={(start) => open((onClose) => <Editor start={start} onClose={onClose} />)}
           onClose={closeEntry}
         />
       )}
@@ -253,7 +257,9 @@ function NoKeys({
   if (progress) {
     const title = (previous ?? next) === null ? 'No entries match' : 'No matches on this page';
     return (
-      <EmptyState icon="search" title={progress.state === 'done' ? title : 'No matches so far'} />
+      <EmptyState icon="search" title={progress.state === 'done' ? title : 'No matches so far'}>
+        <Hints hints={progress.hints} />
+      </EmptyState>
     );
   }
   if (previous !== null) return <EmptyState icon="folder" title="No keys from here on" />;

@@ -1,22 +1,20 @@
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { keepPreviousData } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ComponentProps, ReactNode } from 'react';
 import type { Databases } from '../../server/data/types.ts';
-import { api, useSession, withQuery } from '../api/index.ts';
+import { api, hasData, useReading, useSession, withQuery } from '../api/index.ts';
 import { Badge, plural, SearchBox, useTyped } from '../components/index.ts';
-import { whileUnavailable } from './queries.ts';
 
 /** The first databases that match `text`. */
 export function useDatabaseNames(text: string): Databases {
   const search = useTyped(text);
-  const { data } = useQuery({
+  const found = useReading({
     queryKey: ['database names', search],
     queryFn: async ({ signal }) =>
       await api.get<Databases>(withQuery('/data/databases', { search }), signal),
-    refetchInterval: whileUnavailable,
     placeholderData: keepPreviousData,
   });
-  return data ?? { names: [] };
+  return hasData(found) ? found.data : { names: [] };
 }
 
 type PickerProps = Omit<ComponentProps<'select'>, 'value' | 'onChange'> & {

@@ -3,7 +3,7 @@ import type { Entry, Part } from '../../server/data/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Button, ConfirmDialog, Dialog, Loading, Notice, toast } from '../components/index.ts';
 import { describeCount } from './folder-bars.tsx';
-import { useCount, useRefresh } from './queries.ts';
+import { countAddressOf, useCount, useRefresh } from './queries.ts';
 import { Key, Scope } from './text.tsx';
 import { pathOf } from './view.ts';
 import type { Db } from './view.ts';
@@ -27,6 +27,7 @@ export function DeleteEntryDialog(
   return (
     <ConfirmDialog
       title="Delete this entry?"
+      db={db}
       action="Delete entry"
       danger
       onConfirm={remove}
@@ -42,15 +43,20 @@ export function DeleteEntryDialog(
 export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
   const prefix = pathOf(parts);
   const isAll = parts.length === 0;
-  const counted = useCount(db, prefix);
+  const counted = useCount(countAddressOf({ db, prefix }));
   const { count, isDone, error } = counted;
   const refresh = useRefresh(db);
   const title = isAll ? 'Delete every entry?' : 'Delete this prefix?';
-  const where = <Scope db={db} parts={parts} />;
+  const where = <Scope db={undefined} parts={parts} />;
   if (count === undefined || count === 0) {
     return (
-      <Dialog title={title} onClose={onClose} footer={<Button onClick={onClose}>Close</Button>}>
-        {error && <Notice tone="danger">{error.message}</Notice>}
+      <Dialog
+        title={title}
+        db={db}
+        error={error}
+        onClose={onClose}
+        footer={<Button onClick={onClose}>Close</Button>}
+      >
         {count === 0 ? (
           <p>There are no entries {where}.</p>
         ) : (
@@ -67,6 +73,14 @@ export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
   return (
     <ConfirmDialog
       title={title}
+      db={db}
+      outcome={
+        error && (
+          <Notice tone="warning" title="Counting stopped">
+            {error.message}
+          </Notice>
+        )
+      }
       action={isDone ? `Delete ${describeCount(counted)}` : 'Delete all of them'}
       danger
       {...((isAll || count >= typedCountMin) && { typeToConfirm: 'delete' })}
@@ -78,11 +92,6 @@ export function DeleteFolderDialog({ db, parts, onClose }: Props): ReactNode {
         written there meanwhile.{' '}
         {isAll ? 'Queued messages stay.' : 'An entry at the prefix itself stays.'}
       </p>
-      {error && (
-        <Notice tone="warning" title="Counting stopped">
-          {error.message}
-        </Notice>
-      )}
       {!isDone && !error && (
         <p className="row muted">
           <span className="spinner" /> Still counting. You need not wait.

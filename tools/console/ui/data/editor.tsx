@@ -6,8 +6,8 @@ import { useMutation } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { Entry, ExpiryChange, Saved, SaveRequest } from '../../server/data/types.ts';
-import { api, ApiError, withQuery } from '../api/index.ts';
-import { Button, ConfirmDialog, Dialog, Field, Notice, toast } from '../components/index.ts';
+import { api, ApiError, hasData, withQuery } from '../api/index.ts';
+import { Button, CloseButton, Dialog, Field, Notice, toast } from '../components/index.ts';
 import { ExpiryField } from './expiry-field.tsx';
 import { goTo, keySyntax } from './go-to.tsx';
 import { useKeyDown } from './key-down.ts';
@@ -41,14 +41,14 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
   const { db } = start;
   const [draft, setDraft] = useState(() => draftOf(start.path, start.entry));
   const { base, path, text, expiry } = draft;
-  const [isLeaving, setIsLeaving] = useState(false);
   /** A new key is looked at only once saving it has been tried. */
   const [triedPath, setTriedPath] = useState<string>();
-  const stored = useEntry(db, base !== null || path === triedPath ? path : undefined).data;
+  const reading = useEntry(db, base !== null || path === triedPath ? path : undefined);
+  const stored = hasData(reading) ? reading.data : undefined;
   const refresh = useRefresh(db);
   const wrapper = useRef<HTMLDivElement>(null);
   const isEdited = text !== textOf(base);
-  const isDirty = isEdited || expiry.kind !== 'keep';
+  const isDirty = isEdited || expiry.kind !== 'keep' || path !== start.path;
 
   const save = useMutation({
     mutationFn: async (replaced: Entry | null) => {
@@ -77,99 +77,88 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
     setDraft({ ...draft, ...changes });
     if (save.isError && !hasCode(save.error, 'OUTCOME_UNKNOWN')) save.reset();
   };
-  const leave = (): void => (isDirty ? setIsLeaving(true) : onClose());
-  const submit = (): void => {
-    if (hasConflict || save.isPending) return;
+  const submit = async (): Promise<void> => {
+    if (hasConflict) return;
     if (base !== null && !isDirty) onClose();
-    else save.mutate(base);
+    else await save.mutateAsync(base);
   };
   useKeyDown((event) => {
-    if (isLeaving || event.isComposing) return;
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      wrapper.current?.querySelector('form')?.requestSubmit();
-    } else if (event.key === 'Escape') leave();
-    else return;
+    if (event.isComposing || event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+    wrapper.current?.querySelector('form')?.requestSubmit();
     event.preventDefault();
   });
   const keyProblem =
     save.error instanceof ApiError && save.error.at === 'key' ? save.error.message : undefined;
 
   return (
-    <>
-      <div className="editor" ref={wrapper}>
-        <Dialog
-          title={base === null ? 'New entry' : 'Edit entry'}
-          wide
-          guarded={isDirty}
-          onClose={onClose}
-          onSubmit={submit}
-          footer={
-            <>
-              <Button onClick={leave}>Cancel</Button>
-              <Button type="submit" variant="primary" busy={save.isPending} disabled={hasConflict}>
-                Save
-              </Button>
-            </>
-          }
-        >
-          {base === null ? (
-            <Field label="Key" mono hint={keySyntax} error={keyProblem}>
-              {(control) => (
-                <input
-                  {...control}
-                  required
-                  autoComplete="off"
-                  spellCheck={false}
-                  value={path}
-                  onFocus={({ target }) => target.setSelectionRange(path.length, path.length)}
-                  onChange={(event) => change({ path: event.target.value })}
-                />
-              )}
-            </Field>
-          ) : (
-            stored && <Key parts={stored.key} />
-          )}
-          {hasConflict && (
-            <Conflict
-              draft={draft}
-              current={current}
-              onOverwrite={() => !save.isPending && save.mutate(current)}
-              onDiscard={() => (current ? change(draftOf(path, current)) : onClose())}
-            />
-          )}
-          <div className="versions">
-            {text !== undefined && (
-              <ValueField
-                label={hasConflict ? 'Your draft' : 'Value'}
-                text={text}
-                error={save.error}
-                onChange={(edited) => change({ text: edited })}
+    <div className="editor" ref={wrapper}>
+      <Dialog
+        title={base === null ? 'New entry' : 'Edit entry'}
+        wide
+        db={db}
+        loss={isDirty ? 'Your changes are not saved.' : undefined}
+        isBusy={save.isPending}
+        outcome={
+          <>
+            {hasConflict && (
+              <Conflict
+                draft={draft}
+                current={current}
+                onOverwrite={() => !save.isPending && save.mutate(current)}
+                onDiscard={() => (current ? change(draftOf(path, current)) : onClose())}
               />
             )}
-            {hasConflict && current && <StoredValue entry={current} draft={text ?? ''} />}
-          </div>
-          <ExpiryField
-            entry={current}
-            value={expiry}
-            onChange={(chosen) => change({ expiry: chosen })}
-          />
-          {save.error && keyProblem === undefined && (
-            <Failure error={save.error} hasConflict={hasConflict} />
+            {save.error && keyProblem === undefined && (
+              <Failure error={save.error} hasConflict={hasConflict} />
+            )}
+          </>
+        }
+        onClose={onClose}
+        onSubmit={submit}
+        footer={
+          <>
+            <CloseButton>Cancel</CloseButton>
+            <Button type="submit" variant="primary" busy={save.isPending} disabled={hasConflict}>
+              Save
+            </Button>
+          </>
+        }
+      >
+        {base === null ? (
+          <Field label="Key" mono hint={keySyntax} error={keyProblem}>
+            {(control) => (
+              <input
+                {...control}
+                required
+                autoComplete="off"
+                spellCheck={false}
+                value={path}
+                onFocus={({ target }) => target.setSelectionRange(path.length, path.length)}
+                onChange={(event) => change({ path: event.target.value })}
+              />
+            )}
+          </Field>
+        ) : (
+          stored && <Key parts={stored.key} />
+        )}
+        <div className="versions">
+          {text !== undefined && (
+            <ValueField
+              label={hasConflict ? 'Your draft' : 'Value'}
+              text={text}
+              error={save.error}
+              onChange={(edited) => change({ text: edited })}
+            />
           )}
-        </Dialog>
-      </div>
-      {isLeaving && (
-        <ConfirmDialog
-          title="Discard your draft?"
-          action="Discard"
-          danger
-          onConfirm={async () => await Promise.resolve(onClose())}
-          onClose={() => setIsLeaving(false)}
-        >
-          <p>Your changes are not saved.</p>
-        </ConfirmDialog>
-      )}
-    </>
+          {hasConflict && current && <StoredValue entry={current} draft={text ?? ''} />}
+        </div>
+        <ExpiryField
+          entry={current}
+          value={expiry}
+          onChange={(chosen) => change({ expiry: chosen })}
+        />
+      </Dialog>
+    </div>
   );
 }
 

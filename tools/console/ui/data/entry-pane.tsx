@@ -3,16 +3,16 @@ import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link, Redirect } from 'wouter';
 import type { Entry, EntryView } from '../../server/data/types.ts';
-import { downloadUrl } from '../api/index.ts';
+import { downloadUrl, hasData } from '../api/index.ts';
 import {
   Button,
   CopyButton,
   EmptyState,
   formatBytes,
   Icon,
-  Loaded,
   Notice,
   RelativeTime,
+  Show,
 } from '../components/index.ts';
 import { DeleteEntryDialog } from './delete-dialogs.tsx';
 import type { EditorStart } from './editor.tsx';
@@ -34,10 +34,10 @@ type Props = {
 
 export function EntryPane({ view, path, isReadOnly, onEdit, onClose }: Props): ReactNode {
   const { db, history } = view;
-  const query = useEntry(db, path);
+  const reading = useEntry(db, path);
   /** The entry as it was when the user chose to delete it. */
   const [doomed, setDoomed] = useState<Entry>();
-  const { key, entry } = query.data ?? {};
+  const { key, entry } = hasData(reading) ? reading.data : {};
   const edit = (): void => onEdit({ db, path, entry: entry ?? null });
   const tab = (label: string, shows: View['history']): ReactNode => (
     <Link
@@ -80,7 +80,7 @@ export function EntryPane({ view, path, isReadOnly, onEdit, onClose }: Props): R
         {tab('History', '1')}
       </nav>
       {history === undefined ? (
-        <Loaded query={query}>
+        <Show reading={reading}>
           {(data) =>
             data.entry ? (
               <Details entry={data.entry} />
@@ -88,7 +88,7 @@ export function EntryPane({ view, path, isReadOnly, onEdit, onClose }: Props): R
               <Missing view={data} onCreate={isReadOnly ? undefined : edit} />
             )
           }
-        </Loaded>
+        </Show>
       ) : (
         <EntryHistory db={db} path={path} />
       )}

@@ -1,55 +1,45 @@
 /** The page's reads. Those of entries share the key `['data', db]`, so that one call refreshes them. */
-import { keepPreviousData, skipToken, useQuery, useQueryClient } from '@tanstack/react-query';
-import type { UseQueryResult } from '@tanstack/react-query';
+import { keepPreviousData, skipToken, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { Access, CountStep, EntryView, FolderPage } from '../../server/data/types.ts';
-import { api, ApiError, useEventStream, withQuery } from '../api/index.ts';
-import { isSearch } from './view.ts';
+import { api, hasData, useEventStream, useReading, withQuery } from '../api/index.ts';
+import type { Reading } from '../api/index.ts';
+import { addressOf, isSearch } from './view.ts';
 import type { Db, View } from './view.ts';
-
-const retryMs = 2000;
 
 /** `address` tells pages apart, because the previous one stays while the next loads. */
 export type Folder = FolderPage & { readonly address: string };
 
-export function useFolder(view: View): UseQueryResult<Folder> {
+export function useFolder(view: View): Reading<Folder> {
   const { db, prefix, from, before, last } = view;
   const address = withQuery('/data/folder', { db, prefix, from, before, last });
-  return useQuery({
+  return useReading({
     queryKey: ['data', db, address],
     queryFn: async ({ signal }) => ({ ...(await api.get<FolderPage>(address, signal)), address }),
     enabled: !isSearch(view),
     placeholderData: keepPreviousData,
-    gcTime: 0,
   });
 }
 
-export function useEntry(db: Db, key: string | undefined): UseQueryResult<EntryView> {
+export function useEntry(db: Db, key: string | undefined): Reading<EntryView> {
   const address = withQuery('/data/entry', { db, key });
-  return useQuery({
+  return useReading({
     queryKey: ['data', db, address],
     queryFn:
       key === undefined
         ? skipToken
         : async ({ signal }) => await api.get<EntryView>(address, signal),
-    gcTime: 0,
   });
-}
-
-/** A `refetchInterval` for what live updates do not refresh: it is read again until the cluster is back. */
-export function whileUnavailable({ state }: { state: { error: Error | null } }): number | false {
-  return state.error instanceof ApiError && state.error.status >= 500 && retryMs;
 }
 
 /** False until it is known. The cluster has the last word in any case. */
 export function useIsReadOnly(db: Db): boolean {
-  const access = useQuery({
+  const access = useReading({
     queryKey: ['access', db],
     queryFn: async () => await api.get<Access>(withQuery('/data/access', { db })),
     staleTime: Infinity,
-    refetchInterval: whileUnavailable,
   });
-  return access.data?.isReadOnly === true;
+  return hasData(access) && access.data.isReadOnly;
 }
 
 /** Returns a function that reads all that is shown again, and resolves when that is done. */
@@ -64,9 +54,8 @@ export function useRefresh(db: Db): () => Promise<void> {
   };
 }
 
-/** Keeps the page current, and returns false while it cannot. Changes during a refresh cause only one more. */
-export function useLiveUpdates({ db, prefix }: View): boolean {
-  const [hasFailed, setHasFailed] = useState(false);
+/** Keeps the page current, while the returned status is `open`. Changes during a refresh cause only one more. */
+export function useLiveUpdates({ db, prefix }: View): ReturnType<typeof useEventStream>['status'] {
   const refresh = useRefresh(db);
   const waiting = useRef(0);
   const drain = async (): Promise<void> => {
@@ -77,27 +66,33 @@ export function useLiveUpdates({ db, prefix }: View): boolean {
     }
   };
   const { status } = useEventStream(withQuery('/data/changes', { db, prefix }), () => {
-    setHasFailed(false);
     waiting.current += 1;
     if (waiting.current === 1) void drain();
   });
-  // A stream also opens while the cluster is unreachable, so only an event shows that it works again.
-  if (!hasFailed && (status === 'retrying' || status === 'refused')) setHasFailed(true);
-  return !hasFailed;
+  return status;
 }
 
 export type Count = { readonly count?: number; readonly isDone: boolean; readonly error?: Error };
 
-/** Counts the entries under `prefix` in steps, for as long as the component is mounted. */
-export function useCount(db: Db, prefix: string): Count {
+/** Where the entries under the view's prefix are counted, or the matches of its filters. */
+export function countAddressOf({ db, prefix, filters = [], sort, scan }: View): string {
+  return filters.length === 0
+    ? withQuery('/data/count', { db, prefix })
+    : addressOf('/data/search/count', { db, prefix, filters, sort, scan });
+}
+
+/** Counts in steps, for as long as the component is mounted. */
+export function useCount(address: string): Count {
   const [state, setState] = useState<Count>({ isDone: false });
   useEffect(() => {
     const abort = new AbortController();
     const run = async (): Promise<void> => {
       let [count, cursor] = [0, ''];
       do {
-        const address = withQuery('/data/count', { db, prefix, cursor });
-        const step = await api.get<CountStep>(address, abort.signal);
+        const step = await api.get<CountStep>(
+          `${address}&cursor=${encodeURIComponent(cursor)}`,
+          abort.signal,
+        );
         [count, cursor] = [count + step.count, step.cursor];
         setState({ count, isDone: cursor === '' });
       } while (cursor !== '');
@@ -106,6 +101,6 @@ export function useCount(db: Db, prefix: string): Count {
       if (!abort.signal.aborted && error instanceof Error) setState((last) => ({ ...last, error }));
     });
     return () => abort.abort();
-  }, [db, prefix]);
+  }, [address]);
   return state;
 }

@@ -104,3 +104,8 @@ export function keyLiteral(parts: readonly Part[]): string {
   });
   return `[${literals.join(', ')}]`;
 }
+
+/** A field's path for display. The backslashes that keep a dot or a bracket within a name are only for typing. */
+export function unescapeField(field: string): string {
+  return field.replaceAll(/\\([.[\\])/g, '$1');
+}

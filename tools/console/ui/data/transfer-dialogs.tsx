@@ -1,18 +1,20 @@
 /** Export and import. The server runs them, and these dialogs poll their status. */
-import { skipToken, useMutation, useQuery } from '@tanstack/react-query';
-import type { UseQueryResult } from '@tanstack/react-query';
+import { skipToken, useMutation } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { IfExists, Part, TransferStatus, Versionstamps } from '../../server/data/types.ts';
-import { api, downloadUrl, withQuery } from '../api/index.ts';
+import { api, ApiError, downloadUrl, hasData, useReading, withQuery } from '../api/index.ts';
+import type { Reading } from '../api/index.ts';
 import {
   Button,
+  CloseButton,
   Dialog,
   Field,
   formatBytes,
   formatCount,
   Notice,
   plural,
+  sentence,
   toast,
 } from '../components/index.ts';
 import { ImportFields, type TextFields } from './import-fields.tsx';
@@ -23,6 +25,8 @@ import type { Db } from './view.ts';
 const pollMs = 250;
 /** In base64, a chunk fits the body of a request. */
 const chunkBytes = 2 * 1024 * 1024;
+
+const afterStop = 'What it has written stays, and an import of the same file can resume it.';
 
 const phases = { exporting: 'Exporting', checking: 'Checking', importing: 'Importing' };
 const formats = {
@@ -68,11 +72,19 @@ export function ExportDialog(props: {
   return (
     <Dialog
       title="Export"
+      db={db}
+      loss={
+        isBusy ? 'The download goes on, and you will not see whether it is complete.' : undefined
+      }
+      isBusy={isBusy}
+      error={start.error}
+      outcome={<TransferProgress status={status} verb="Exported" />}
+      onEdit={() => !isBusy && start.reset()}
       onClose={onClose}
-      onSubmit={() => start.mutate()}
+      onSubmit={async () => await start.mutateAsync()}
       footer={
         <>
-          <Button onClick={onClose}>Close</Button>
+          <CloseButton>Close</CloseButton>
           <Button type="submit" variant="primary" icon="download" busy={isBusy}>
             Download
           </Button>
@@ -80,7 +92,7 @@ export function ExportDialog(props: {
       }
     >
       <p>
-        Downloads the entries <Scope db={db} parts={parts} />
+        Downloads the entries <Scope db={undefined} parts={parts} />
         {parts.length === 0 &&
           format !== 'csv' &&
           ', with the indexes, schedules and queued messages'}
@@ -90,8 +102,6 @@ export function ExportDialog(props: {
       {format === 'csv' && (
         <Choice legend="Separator" options={separators} value={separator} onChange={setSeparator} />
       )}
-      {start.error && <Notice tone="danger">{start.error.message}</Notice>}
-      <TransferProgress status={status} verb="Exported" />
     </Dialog>
   );
 }
@@ -106,44 +116,91 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
   const transfer = useRef<Promise<string>>(undefined);
   const start = useMutation({
     mutationFn: async (chosen: File) => {
-      stop(transfer.current);
+      void stop(transfer.current);
       transfer.current = openTransfer();
       const path = await transfer.current;
       for (let offset = 0; offset < chosen.size; offset += chunkBytes) {
         setSentBytes(offset);
         const base64 = await toBase64(chosen.slice(offset, offset + chunkBytes));
-        await api.post(`${path}/upload`, { offset, base64 });
+        await api.post(`${path}/upload`, { offset, base64 }).catch((error: unknown) => {
+          throw isUnanswered(error)
+            ? new Error('The upload broke off, so nothing was imported.')
+            : error;
+        });
       }
-      await api.post(withQuery(`${path}/import`, { db }), {
-        ifExists,
-        resumes,
-        versionstamps,
-        fileName: chosen.name,
-        ...text,
-      });
+      await api
+        .post(withQuery(`${path}/import`, { db }), {
+          ifExists,
+          resumes,
+          versionstamps,
+          fileName: chosen.name,
+          ...text,
+          // The status tells whether the import has started.
+        })
+        .catch((error: unknown) => {
+          if (!isUnanswered(error)) throw error;
+        });
       return path;
     },
   });
-  useEffect(() => () => stop(transfer.current), []);
+  useEffect(() => () => void stop(transfer.current), []);
   const status = useStatus(start.data);
-  const isBusy = start.isPending || (start.isSuccess && !hasEnded(status));
+  const { state, asksForVersionstamps = false } = hasData(status) ? status.data : {};
+  const isBusy = start.isPending || (start.isSuccess && !hasEnded(status) && state !== 'waiting');
   const close = (): void => {
     if (isBusy)
-      toast(
-        'Import stopped. What it has written stays; an import of the same file can resume it.',
-        'danger',
+      void stop(transfer.current).then((isStopped) =>
+        toast(
+          isStopped
+            ? `Import stopped. ${afterStop}`
+            : 'The console did not respond, so the import may go on.',
+          'danger',
+        ),
       );
     onClose();
   };
+  const isFilled = (file !== undefined || Object.values(text).some(Boolean)) && state !== 'done';
+  const outcome = (
+    <>
+      {start.isPending && (
+        <Meter value={sentBytes} max={start.variables.size}>
+          Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}
+        </Meter>
+      )}
+      {state === 'waiting' ? (
+        <Notice tone="warning">The import has not started, because its request was lost.</Notice>
+      ) : (
+        <TransferProgress status={status} verb="Imported" />
+      )}
+      {(versionstamps !== undefined || asksForVersionstamps) && (
+        <Choice
+          legend="Keys that hold versionstamps of Deno Deploy"
+          options={stampChoices}
+          value={versionstamps}
+          onChange={setVersionstamps}
+        />
+      )}
+    </>
+  );
   return (
     <Dialog
       title="Import"
-      guarded={isBusy}
+      db={db}
+      loss={
+        isBusy
+          ? `The import stops. ${afterStop}`
+          : isFilled
+            ? 'Your choices are not saved.'
+            : undefined
+      }
+      isBusy={isBusy}
+      error={start.error}
+      outcome={outcome}
       onClose={close}
-      onSubmit={() => file && !isBusy && start.mutate(file)}
+      onSubmit={async () => file && (await start.mutateAsync(file))}
       footer={
         <>
-          <Button onClick={close}>{isBusy ? 'Stop' : 'Close'}</Button>
+          {isBusy ? <CloseButton>Stop</CloseButton> : <Button onClick={close}>Close</Button>}
           <Button type="submit" variant="primary" icon="upload" busy={isBusy}>
             Import
           </Button>
@@ -159,9 +216,11 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
             {...control}
             type="file"
             required
+            disabled={isBusy}
             onChange={(event) => {
               setFile(event.target.files?.[0]);
               setVersionstamps(undefined);
+              start.reset();
             }}
           />
         )}
@@ -181,32 +240,16 @@ export function ImportDialog({ db, onClose }: { db: Db; onClose: () => void }): 
         />
         Resume an unfinished import of this file, after what it has written
       </label>
-      {(versionstamps !== undefined || status.data?.asksForVersionstamps === true) && (
-        <Choice
-          legend="Keys that hold versionstamps of Deno Deploy"
-          options={stampChoices}
-          value={versionstamps}
-          onChange={setVersionstamps}
-        />
-      )}
-      {start.isPending && (
-        <Meter value={sentBytes} max={start.variables.size}>
-          Uploading: {formatBytes(sentBytes)} of {formatBytes(start.variables.size)}
-        </Meter>
-      )}
-      {start.error && <Notice tone="danger">{start.error.message}</Notice>}
-      {start.isSuccess && (
-        <div key={status.data?.state} ref={reveal}>
-          <TransferProgress status={status} verb="Imported" />
-        </div>
-      )}
     </Dialog>
   );
 }
 
-/** The fields may push the outcome below the edge of the dialog. */
-function reveal(element: HTMLElement | null): void {
-  element?.scrollIntoView({ block: 'nearest' });
+function isUnanswered(error: unknown): boolean {
+  return error instanceof ApiError && error.code === 'OUTCOME_UNKNOWN';
+}
+
+function isForgotten(error: unknown): boolean {
+  return error instanceof ApiError && error.code === 'NOT_FOUND';
 }
 
 /** Returns the path of the new transfer. */
@@ -215,9 +258,14 @@ async function openTransfer(): Promise<string> {
   return `/data/transfers/${id}`;
 }
 
-function stop(transfer: Promise<string> | undefined): void {
-  // A transfer that the server no longer knows has stopped already.
-  transfer?.then(async (path) => await api.delete(path)).catch(() => undefined);
+/** Returns false if the transfer may go on. One that the server no longer knows has stopped already. */
+async function stop(transfer: Promise<string> | undefined): Promise<boolean> {
+  try {
+    if (transfer !== undefined) await api.delete(await transfer);
+    return true;
+  } catch (error) {
+    return isForgotten(error);
+  }
 }
 
 async function toBase64(chunk: Blob): Promise<string> {
@@ -232,41 +280,43 @@ async function toBase64(chunk: Blob): Promise<string> {
   });
 }
 
-function useStatus(path: string | undefined): UseQueryResult<TransferStatus> {
-  return useQuery({
+/** A failed request says nothing of the transfer, so the polling goes on. */
+function useStatus(path: string | undefined): Reading<TransferStatus> {
+  return useReading({
     queryKey: ['transfer', path],
     queryFn: path === undefined ? skipToken : async () => await api.get<TransferStatus>(path),
-    refetchInterval: ({ state }) => (hasEnded(state) ? false : pollMs),
+    refetchInterval: ({ state }) => !isFinal(state.data) && !isForgotten(state.error) && pollMs,
     refetchIntervalInBackground: true,
     refetchOnWindowFocus: false,
+    refetchOnReconnect: false,
   });
 }
 
-function hasEnded({
-  data,
-  error,
-}: {
-  data: TransferStatus | undefined;
-  error: Error | null;
-}): boolean {
-  return error !== null || data?.state === 'done' || data?.state === 'failed';
+function isFinal(status: TransferStatus | undefined): boolean {
+  return status?.state === 'done' || status?.state === 'failed';
+}
+
+function hasEnded(status: Reading<TransferStatus>): boolean {
+  return (
+    (hasData(status) && isFinal(status.data)) || ('error' in status && isForgotten(status.error))
+  );
 }
 
 function TransferProgress({
   status,
   verb,
 }: {
-  status: UseQueryResult<TransferStatus>;
+  status: Reading<TransferStatus>;
   verb: string;
 }): ReactNode {
-  if (status.error) {
+  if ('error' in status && !(hasData(status) && isFinal(status.data))) {
     return (
-      <Notice tone="warning" title="Outcome unknown">
-        {status.error.message}
+      <Notice tone="warning" title={hasEnded(status) ? 'Outcome unknown' : 'Progress unknown'}>
+        {status.error.message} {!hasEnded(status) && 'This page keeps asking.'}
       </Notice>
     );
   }
-  if (status.data === undefined) return null;
+  if (!hasData(status)) return null;
   const { state, entries, messages, skipped, expired, total, notes, problem = '' } = status.data;
   const counts = [
     plural(entries, 'entry', 'entries'),
@@ -300,11 +350,6 @@ function TransferProgress({
       ))}
     </Notice>
   );
-}
-
-/** The server's messages are phrases. A name keeps its case. */
-function sentence(phrase: string): string {
-  return `${phrase.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.`;
 }
 
 function Meter(props: {

@@ -13,7 +13,7 @@ const suggestedCharactersMax = 60;
 type Props = { db: Db; prefix?: string; fields?: readonly string[]; onClose: () => void };
 
 export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
-  const { refetch } = useIndexes(db);
+  const { refresh } = useIndexes(db);
   const [prefix, setPrefix] = useState(start.prefix ?? '');
   const [typedFields, setFields] = useState<string>();
   const [typedName, setName] = useState<string>();
@@ -42,7 +42,7 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
       };
       return await api
         .post<{ created: boolean }>(withQuery('/indexes', { db }), index)
-        .finally(() => void refetch());
+        .finally(refresh);
     },
     onSuccess: ({ created }) => {
       toast(created ? 'Index created' : 'The index already exists');
@@ -50,7 +50,7 @@ export function CreateIndexDialog({ db, onClose, ...start }: Props): ReactNode {
     },
   });
   return (
-    <FormDialog title="New index" action="Create index" submit={create} onClose={onClose}>
+    <FormDialog title="New index" db={db} action="Create index" submit={create} onClose={onClose}>
       <TextField
         label="Prefix"
         hint={keySyntax}

@@ -1,18 +1,25 @@
 /** The indexes of a database. */
 import './indexes.css';
 import { useMutation } from '@tanstack/react-query';
-import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { navigate } from 'wouter/use-browser-location';
 import type { Index, NewIndex } from '../../server/indexes/types.ts';
-import { api, withQuery } from '../api/index.ts';
-import { Badge, Button, Card, ConfirmDialog, EmptyState, Loaded } from '../components/index.ts';
-import { Notice, PageHeader, plural, sentence, Table, toast } from '../components/index.ts';
+import { api, hasData, withQuery } from '../api/index.ts';
+import { Badge, Button, Card, ConfirmDialog, EmptyState, Show } from '../components/index.ts';
+import {
+  Notice,
+  PageHeader,
+  plural,
+  sentence,
+  Table,
+  toast,
+  useOpenDialog,
+} from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { useIsReadOnly } from '../data/queries.ts';
-import { Key, Visible } from '../data/text.tsx';
+import { Key, unescapeField, Visible } from '../data/text.tsx';
 import { hrefOf, pathOf, useView } from '../data/view.ts';
 import type { Db } from '../data/view.ts';
 import { CreateIndexDialog } from './create-dialog.tsx';
@@ -20,33 +27,29 @@ import { useIndexes } from './use-indexes.ts';
 import { VerifyDialog } from './verify-dialog.tsx';
 import { ProgressBar } from './progress.tsx';
 
-/** A dialog keeps the database that it was opened for, whatever the browser's Back button does. */
-type Task = { readonly db: Db } & (
-  | { readonly kind: 'create' }
-  | { readonly kind: 'verify' | 'drop'; readonly index: Index }
-);
-
 export function IndexesPage(): ReactNode {
   const { db } = useView();
-  const query = useIndexes(db);
+  const indexes = useIndexes(db);
   const isReadOnly = useIsReadOnly(db);
-  const [task, setTask] = useState<Task>();
-  const onClose = (): void => setTask(undefined);
+  const open = useOpenDialog();
   const rebuild = useMutation({
     mutationFn: async (index: NewIndex) => await api.post(withQuery('/indexes', { db }), index),
     onSuccess: () => toast('Build started'),
     onError: ({ message }) => toast(message, 'danger'),
-    onSettled: () => void query.refetch(),
+    onSettled: indexes.refresh,
   });
   const columns: Column<Index>[] = [
     {
       header: 'Name',
-      render: ({ name, path, state }) =>
-        state === 'ready' ? (
-          <Link href={hrefOf({ db, prefix: path, sort: '' })}>{name}</Link>
-        ) : (
-          name
-        ),
+      render: ({ name, path, state }) => (
+        <span className="index-name truncate" title={name}>
+          {state === 'ready' ? (
+            <Link href={hrefOf({ db, prefix: path, sort: '' })}>{name}</Link>
+          ) : (
+            name
+          )}
+        </span>
+      ),
     },
     { header: 'State', render: (index) => <State index={index} /> },
     {
@@ -77,7 +80,9 @@ export function IndexesPage(): ReactNode {
         <span className="row">
           <code>
             <Visible
-              text={fields.map((field) => (field === '.' ? '(whole value)' : field)).join(', ')}
+              text={fields
+                .map((field) => (field === '.' ? '(whole value)' : unescapeField(field)))
+                .join(', ')}
             />
           </code>
           {unique && <Badge>Unique</Badge>}
@@ -96,7 +101,9 @@ export function IndexesPage(): ReactNode {
             icon="check"
             aria-label={`Verify ${index.name}`}
             disabled={index.state !== 'ready'}
-            onClick={() => setTask({ kind: 'verify', db, index })}
+            onClick={() =>
+              open((onClose) => <VerifyDialog db={db} name={index.name} onClose={onClose} />)
+            }
           >
             Verify
           </Button>
@@ -106,7 +113,9 @@ export function IndexesPage(): ReactNode {
             icon="trash"
             aria-label={`Drop ${index.name}`}
             disabled={isReadOnly}
-            onClick={() => setTask({ kind: 'drop', db, index })}
+            onClick={() =>
+              open((onClose) => <DropDialog db={db} index={index} onClose={onClose} />)
+            }
           >
             Drop
           </Button>
@@ -124,13 +133,13 @@ export function IndexesPage(): ReactNode {
           variant="primary"
           icon="plus"
           disabled={isReadOnly}
-          onClick={() => setTask({ kind: 'create', db })}
+          onClick={() => open((onClose) => <CreateIndexDialog db={db} onClose={onClose} />)}
         >
           New index
         </Button>
       </PageHeader>
       <Card flush>
-        <Loaded query={query}>
+        <Show reading={indexes}>
           {(rows) =>
             rows.length === 0 ? (
               <EmptyState icon="bolt" title="This database has no indexes">
@@ -141,9 +150,9 @@ export function IndexesPage(): ReactNode {
               <Table label="Indexes" columns={columns} rows={rows} rowKey={({ name }) => name} />
             )
           }
-        </Loaded>
+        </Show>
       </Card>
-      {query.data?.map(
+      {(hasData(indexes) ? indexes.data : []).map(
         ({ name, prefix, fields, unique, depth, leadingParts, where, failure }) =>
           failure && (
             <Card
@@ -189,11 +198,6 @@ export function IndexesPage(): ReactNode {
             </Card>
           ),
       )}
-      {task?.kind === 'create' && <CreateIndexDialog db={task.db} onClose={onClose} />}
-      {task?.kind === 'verify' && (
-        <VerifyDialog db={task.db} name={task.index.name} onClose={onClose} />
-      )}
-      {task?.kind === 'drop' && <DropDialog {...task} onClose={onClose} />}
     </div>
   );
 }
@@ -226,14 +230,15 @@ function DropDialog({
   onClose: () => void;
 }): ReactNode {
   const { name, state, unique } = index;
-  const { refetch } = useIndexes(db);
+  const { refresh } = useIndexes(db);
   const drop = async (): Promise<void> => {
-    await api.delete(withQuery('/indexes', { db }), { name }).finally(() => void refetch());
+    await api.delete(withQuery('/indexes', { db }), { name }).finally(refresh);
     toast('Index dropped');
   };
   return (
     <ConfirmDialog
       title={`Drop the index ${name}?`}
+      db={db}
       action="Drop index"
       danger
       {...(state === 'ready' && { typeToConfirm: name })}

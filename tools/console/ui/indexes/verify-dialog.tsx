@@ -47,7 +47,27 @@ export function VerifyDialog({
   return (
     <Dialog
       title={`Verify ${name}`}
+      db={db}
       onClose={onClose}
+      outcome={
+        <>
+          {error && (
+            <Notice tone="danger" title="The check did not finish">
+              {error.message}
+            </Notice>
+          )}
+          {cursor === '' && problems.length === 0 && (
+            <Notice tone="ok">The index matches its entries.</Notice>
+          )}
+          {problems.length > 0 && (
+            <Notice tone="danger">
+              The index differs from its entries. Drop it and create it again.
+              {problems.length === problemsMax &&
+                ` These are the first ${problemsMax} differences.`}
+            </Notice>
+          )}
+        </>
+      }
       footer={
         <>
           {error && <Button onClick={() => setError(undefined)}>Continue</Button>}
@@ -66,26 +86,12 @@ export function VerifyDialog({
           />
         )}
       </p>
-      {error && (
-        <Notice tone="danger" title="The check did not finish">
-          {error.message}
-        </Notice>
-      )}
-      {cursor === '' && problems.length === 0 && (
-        <Notice tone="ok">The index matches its entries.</Notice>
-      )}
       {problems.length > 0 && (
-        <>
-          <Notice tone="danger">
-            The index differs from its entries. Drop it and create it again.
-            {problems.length === problemsMax && ` These are the first ${problemsMax} differences.`}
-          </Notice>
-          <ul className="key-list">
-            {problems.map((problem, at) => (
-              <li key={at}>{problem}</li>
-            ))}
-          </ul>
-        </>
+        <ul className="key-list">
+          {problems.map((problem, at) => (
+            <li key={at}>{problem}</li>
+          ))}
+        </ul>
       )}
     </Dialog>
   );

@@ -1,12 +1,26 @@
-import { useMutation } from '@tanstack/react-query';
+import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { Issuer, IssuerChange, IssuerSettings } from '../../server/issuers/types.ts';
-import { api } from '../api/index.ts';
-import { ConfirmDialog, Field, FormDialog, TextField, toast } from '../components/index.ts';
+import { api, withQuery } from '../api/index.ts';
+import { ConfirmDialog, Field, FormDialog, Notice, TextField, toast } from '../components/index.ts';
 import { requirePublicKey } from '../signing-keys/key-dialogs.tsx';
 
-type Props = { path: string; onClose: () => void };
+type Props = { db: string | undefined; onClose: () => void };
+
+/** Sends a change, and reads the list again whatever the outcome. */
+function useChange(db: Props['db']): (method: 'post' | 'delete', body: unknown) => Promise<void> {
+  const client = useQueryClient();
+  return async (method, body) => {
+    await api[method](withQuery('/issuers', { db }), body).finally(
+      () => void client.invalidateQueries({ queryKey: ['issuers', db] }),
+    );
+  };
+}
+
+function isWholeDatabase(prefix: string): boolean {
+  return /^\s*(?:\/|\[\s*\])\s*$/.test(prefix);
+}
 
 const blank: IssuerSettings = {
   name: '',
@@ -36,26 +50,50 @@ const allowances = [
 ] as const;
 
 export function IssuerDialog({
-  path,
+  db,
   issuer,
+  mayFetchKeys,
   onClose,
-}: Props & { issuer: Issuer | undefined }): ReactNode {
+}: Props & { issuer: Issuer | undefined; mayFetchKeys: boolean }): ReactNode {
+  const send = useChange(db);
   const [draft, setDraft] = useState<IssuerSettings>(issuer ?? blank);
-  const [isFixed, setIsFixed] = useState(issuer?.keysUrl === '');
+  const [isFixed, setIsFixed] = useState(issuer ? issuer.keysUrl === '' : !mayFetchKeys);
   const change = (changes: Partial<IssuerSettings>): void => setDraft({ ...draft, ...changes });
   const submit = useMutation({
     mutationFn: async () => {
       if (isFixed) requirePublicKey(draft.keys);
       const unused = isFixed ? { keysUrl: '' } : { keys: '' };
       const body: IssuerChange = { ...draft, ...unused, createdMs: issuer?.createdMs };
-      await api.post(path, body);
+      await send('post', body);
       toast('Issuer saved');
       onClose();
     },
   });
   const title = issuer === undefined ? 'New issuer' : 'Edit issuer';
+  const wholeRights = [
+    draft.read.some(isWholeDatabase) && 'read',
+    draft.write.some(isWholeDatabase) && 'change and delete',
+  ].filter((right) => right !== false);
+  const warning = wholeRights.length > 0 && (
+    <Notice tone="warning">
+      Every user of this issuer may {wholeRights.join(', ')} the whole database. For each user’s own
+      data, write <code>users/$sub/</code>.
+    </Notice>
+  );
+  const keysHint = [
+    isFixed ? 'Repeat this after each rotation.' : 'The nodes follow each rotation.',
+    !mayFetchKeys && 'For fetched keys, start the console with an admin token.',
+  ].filter((hint) => hint !== false);
   return (
-    <FormDialog title={title} action="Save" wide submit={submit} onClose={onClose}>
+    <FormDialog
+      title={title}
+      db={db}
+      outcome={warning}
+      action="Save"
+      wide
+      submit={submit}
+      onClose={onClose}
+    >
       <div className="issuer-fields">
         <TextField
           label="Issuer"
@@ -80,10 +118,7 @@ export function IssuerDialog({
             onChange={(lines) => change({ [list]: lines })}
           />
         ))}
-        <Field
-          label="Keys"
-          hint={isFixed ? 'Repeat this after each rotation.' : 'This needs an admin token.'}
-        >
+        <Field label="Keys" hint={keysHint.join(' ')}>
           {(control) => (
             <select
               {...control}
@@ -149,14 +184,16 @@ function Lines({ label, hint, lines, onChange }: LinesProps): ReactNode {
   );
 }
 
-export function RemoveIssuerDialog({ path, name, onClose }: Props & { name: string }): ReactNode {
+export function RemoveIssuerDialog({ db, name, onClose }: Props & { name: string }): ReactNode {
+  const send = useChange(db);
   const remove = async (): Promise<void> => {
-    await api.delete(path, { name });
+    await send('delete', { name });
     toast('Issuer removed');
   };
   return (
     <ConfirmDialog
       title="Remove this issuer?"
+      db={db}
       action="Remove issuer"
       danger
       onConfirm={remove}

@@ -1,33 +1,40 @@
 /** The identity providers whose tokens a database accepts. */
 import './issuers.css';
-import { Fragment, useState } from 'react';
+import { Fragment } from 'react';
 import type { ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
-import type { Issuer } from '../../server/issuers/types.ts';
-import { withQuery } from '../api/index.ts';
-import { Button, Card, EmptyState, formatDateTime, Loaded } from '../components/index.ts';
-import { Notice, PageHeader, plural } from '../components/index.ts';
+import type { Issuer, IssuerRights } from '../../server/issuers/types.ts';
+import { api, hasData, useReading, withQuery } from '../api/index.ts';
+import { Button, Card, EmptyState, formatDateTime, Show } from '../components/index.ts';
+import { Notice, PageHeader, plural, useOpenDialog } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { Visible } from '../data/text.tsx';
 import { useView } from '../data/view.ts';
 import { IssuerDialog, RemoveIssuerDialog } from './issuer-dialogs.tsx';
-import { useIssuers } from './use-issuers.ts';
 
-/** A dialog keeps the path that it was opened for, whatever the browser's Back button does. */
-type Task = { readonly path: string } & (
-  | { readonly kind: 'set'; readonly issuer: Issuer | undefined }
-  | { readonly kind: 'remove'; readonly name: string }
-);
+const refreshMs = 5000;
 
 export function IssuersPage(): ReactNode {
   const { db } = useView();
-  const path = withQuery('/issuers', { db });
-  const query = useIssuers(db);
-  const [task, setTask] = useState<Task>();
-  const onClose = (): void => {
-    setTask(undefined);
-    void query.refetch();
-  };
+  const open = useOpenDialog();
+  const issuers = useReading({
+    queryKey: ['issuers', db, 'checked'],
+    queryFn: async ({ signal }) =>
+      await api.get<Issuer[]>(withQuery('/issuers', { db, check: true }), signal),
+    refetchInterval: refreshMs,
+  });
+  const rights = useReading({
+    queryKey: ['issuer rights'],
+    queryFn: async ({ signal }) => await api.get<IssuerRights>('/issuers/rights', signal),
+  });
+  // The node has the last word.
+  const mayFetchKeys = !hasData(rights) || rights.data.mayFetchKeys;
+  const edit = (issuer?: Issuer): void =>
+    open((onClose) => (
+      <IssuerDialog db={db} issuer={issuer} mayFetchKeys={mayFetchKeys} onClose={onClose} />
+    ));
+  const remove = ({ name }: Issuer): void =>
+    open((onClose) => <RemoveIssuerDialog db={db} name={name} onClose={onClose} />);
   const select = (
     <DatabaseSelect db={db} onChange={(name) => navigate(withQuery('/issuers', { db: name }))} />
   );
@@ -37,34 +44,32 @@ export function IssuersPage(): ReactNode {
         <Button
           variant="primary"
           icon="plus"
-          disabled={!query.data}
-          onClick={() => setTask({ kind: 'set', path, issuer: undefined })}
+          disabled={!hasData(issuers) || rights.state === 'loading'}
+          onClick={() => edit()}
         >
           New issuer
         </Button>
       </PageHeader>
-      {query.data?.length && !query.isError ? (
-        query.data.map((issuer) => (
-          <IssuerCard
-            key={issuer.name}
-            issuer={issuer}
-            onEdit={() => setTask({ kind: 'set', path, issuer })}
-            onRemove={() => setTask({ kind: 'remove', path, name: issuer.name })}
-          />
-        ))
-      ) : (
-        <Card flush>
-          <Loaded query={query}>
-            {() => (
+      <Show reading={issuers}>
+        {(rows) =>
+          rows.length === 0 ? (
+            <Card flush>
               <EmptyState icon="user" title="This database trusts no issuer">
                 With an issuer, users reach their data with the tokens of an identity provider.
               </EmptyState>
-            )}
-          </Loaded>
-        </Card>
-      )}
-      {task?.kind === 'set' && <IssuerDialog {...task} onClose={onClose} />}
-      {task?.kind === 'remove' && <RemoveIssuerDialog {...task} onClose={onClose} />}
+            </Card>
+          ) : (
+            rows.map((issuer) => (
+              <IssuerCard
+                key={issuer.name}
+                issuer={issuer}
+                onEdit={() => edit(issuer)}
+                onRemove={() => remove(issuer)}
+              />
+            ))
+          )
+        }
+      </Show>
     </div>
   );
 }

@@ -1,14 +1,14 @@
 /** The queues of a database, with the messages of one below them. */
 import './queues.css';
-import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { navigate, useSearch } from 'wouter/use-browser-location';
 import type { Queue, Queues } from '../../server/queues/types.ts';
-import { api, withQuery } from '../api/index.ts';
-import { Badge, Button, Card, EmptyState, Loaded, Pager, SearchBox } from '../components/index.ts';
-import { formatCount, formatDuration, PageHeader, Table, usePaging } from '../components/index.ts';
+import { api, hasData, useReading, withQuery } from '../api/index.ts';
+import { Badge, Button, Card, EmptyState, Pager, SearchBox, Show } from '../components/index.ts';
+import { formatCount, formatDuration, PageHeader, Table } from '../components/index.ts';
+import { useOpenDialog, usePaging } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
 import { useIsReadOnly } from '../data/queries.ts';
@@ -22,18 +22,23 @@ export function QueuesPage(): ReactNode {
   const search = new URLSearchParams(useSearch());
   const db = search.get('db') ?? undefined;
   const isReadOnly = useIsReadOnly(db);
-  const [sending, setSending] = useState<{ db: Db; topic: string }>();
+  const open = useOpenDialog();
   const paging = usePaging(db);
-  const query = useQuery<Queues>({
+  const list = useReading<Queues>({
     queryKey: ['queues', db, paging.place],
     queryFn: async ({ signal }) =>
       await api.get<Queues>(withQuery('/queues', { db, ...paging.place }), signal),
     refetchInterval: refreshMs,
     placeholderData: (data, previous) => (previous?.queryKey[1] === db ? data : undefined),
   });
-  const topic = search.get('topic') ?? query.data?.queues[0]?.topic;
-  const isUnfiltered =
-    paging.place.search === '' && paging.starts.length === 0 && !query.isPlaceholderData;
+  const { data, isPrevious = false, atMs = 0 } = hasData(list) ? list : {};
+  // The first queue stays chosen when another appears before it, so that no button changes under the pointer.
+  const place = JSON.stringify([db, paging.place]);
+  const [first, setFirst] = useState<{ db: Db; place: string; topic: string }>();
+  const top = isPrevious ? undefined : data?.queues[0]?.topic;
+  if (top !== undefined && first?.place !== place) setFirst({ db, place, topic: top });
+  const topic = search.get('topic') ?? (first?.db === db ? first?.topic : undefined);
+  const isUnfiltered = paging.place.search === '' && paging.starts.length === 0 && !isPrevious;
   const databases = (
     <DatabaseSelect db={db} onChange={(name) => navigate(withQuery('/queues', { db: name }))} />
   );
@@ -45,13 +50,15 @@ export function QueuesPage(): ReactNode {
           variant="primary"
           icon="plus"
           disabled={isReadOnly}
-          onClick={() => setSending({ db, topic: topic ?? '' })}
+          onClick={() =>
+            open((onClose) => <SendDialog db={db} topic={topic ?? ''} onClose={onClose} />)
+          }
         >
           Send message
         </Button>
       </PageHeader>
       <Card flush>
-        <Loaded query={query}>
+        <Show reading={list}>
           {({ queues, hasMore }) => (
             <>
               <Pager
@@ -59,26 +66,25 @@ export function QueuesPage(): ReactNode {
                 paging={paging}
                 rowCount={queues.length}
                 next={hasMore ? (queues.at(-1)?.topic ?? null) : null}
-                isLoading={query.isPlaceholderData}
+                isLoading={isPrevious}
               />
               {(isUnfiltered || queues.length > 0) && (
-                <QueueTable queues={queues} db={db} current={topic} nowMs={query.dataUpdatedAt} />
+                <QueueTable queues={queues} db={db} current={topic} nowMs={atMs} />
               )}
             </>
           )}
-        </Loaded>
+        </Show>
       </Card>
-      {query.data && topic !== undefined && (
+      {data && topic !== undefined && (
         <QueueMessages
           key={`${db} ${topic}`}
           db={db}
           topic={topic}
-          counts={query.data.queues.find((queue) => queue.topic === topic)}
+          counts={data.queues.find((queue) => queue.topic === topic)}
           isReadOnly={isReadOnly}
         />
       )}
-      {query.data && <Schedules key={db} db={db} isReadOnly={isReadOnly} />}
-      {sending && <SendDialog {...sending} onClose={() => setSending(undefined)} />}
+      {data && <Schedules key={db} db={db} isReadOnly={isReadOnly} />}
     </>
   );
 }
@@ -97,7 +103,13 @@ function QueueTable({ queues, db, current, nowMs }: TableProps): ReactNode {
     {
       header: 'Queue',
       render: ({ topic }) => (
-        <Link href={withQuery('/queues', { db, topic })}>{nameOf(topic)}</Link>
+        <Link
+          className="queue-name truncate"
+          title={topic}
+          href={withQuery('/queues', { db, topic })}
+        >
+          {nameOf(topic)}
+        </Link>
       ),
     },
     { header: 'Status', render: ({ hasConsumer }) => <ConsumerBadge hasConsumer={hasConsumer} /> },

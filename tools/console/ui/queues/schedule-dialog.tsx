@@ -1,13 +1,14 @@
-import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
-import type { Schedule, ScheduleRequest } from '../../server/queues/types.ts';
-import { api, withQuery } from '../api/index.ts';
+import type { ScheduleRequest } from '../../server/queues/types.ts';
+import { api, hasData, withQuery } from '../api/index.ts';
 import { FormDialog, TextField, toast } from '../components/index.ts';
 import { positionOf, ValueField } from '../data/value-field.tsx';
 import type { Db } from '../data/view.ts';
+import { useSchedules } from './use-schedules.ts';
 
-type Props = { db: Db; existing: readonly Schedule[]; onClose: () => void };
+type Props = { db: Db; onClose: () => void };
 
 const blank: ScheduleRequest = {
   name: '',
@@ -18,8 +19,8 @@ const blank: ScheduleRequest = {
   skipIfQueued: false,
 };
 
-export function ScheduleDialog({ db, existing, onClose }: Props): ReactNode {
-  const client = useQueryClient();
+export function ScheduleDialog({ db, onClose }: Props): ReactNode {
+  const existing = useSchedules(db);
   const [form, setForm] = useState(blank);
   const change = (field: keyof ScheduleRequest) => (value: string | boolean) =>
     setForm((old) => ({ ...old, [field]: value }));
@@ -29,12 +30,13 @@ export function ScheduleDialog({ db, existing, onClose }: Props): ReactNode {
       toast('Schedule saved');
       onClose();
     },
-    onSettled: () => void client.invalidateQueries({ queryKey: ['schedules', db] }),
+    onSettled: existing.refresh,
   });
-  const isTaken = existing.some(({ name }) => name === form.name.trim());
+  const isTaken = hasData(existing) && existing.data.some(({ name }) => name === form.name.trim());
   return (
     <FormDialog
       title="New schedule"
+      db={db}
       action={isTaken ? 'Replace' : 'Create'}
       submit={save}
       hidesError={positionOf(save.error) !== undefined}

@@ -4,9 +4,17 @@ import type { ReactNode } from 'react';
 import type { Run, RunResult, Schedule } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Badge, Button, ConfirmDialog, Dialog, EmptyState } from '../components/index.ts';
-import { formatDuration, RelativeTime, Table, toast } from '../components/index.ts';
+import {
+  formatDateTime,
+  formatDuration,
+  RelativeTime,
+  Show,
+  Table,
+  toast,
+} from '../components/index.ts';
 import type { Column, Tone } from '../components/index.ts';
 import type { Db } from '../data/view.ts';
+import { useSchedules } from './use-schedules.ts';
 
 const tones: Readonly<Record<Run['outcome'], Tone>> = {
   succeeded: 'ok',
@@ -17,7 +25,7 @@ const tones: Readonly<Record<Run['outcome'], Tone>> = {
 };
 
 const columns: Column<Run>[] = [
-  { header: 'Tick', render: ({ tickMs }) => new Date(tickMs).toLocaleString() },
+  { header: 'Tick', render: ({ tickMs }) => formatDateTime(tickMs) },
   {
     header: 'Started',
     numeric: true,
@@ -45,33 +53,38 @@ export function LastRun({ runs }: Pick<Schedule, 'runs'>): ReactNode {
   return last === undefined ? '–' : <Badge tone={tones[last.outcome]}>{last.outcome}</Badge>;
 }
 
-export function RunsDialog(props: { schedule: Schedule; onClose: () => void }): ReactNode {
-  const { schedule, onClose } = props;
-  const { name, runs } = schedule;
+export function RunsDialog(props: { db: Db; name: string; onClose: () => void }): ReactNode {
+  const { db, name, onClose } = props;
+  const schedules = useSchedules(db);
   return (
     <Dialog
       wide
       title={`Runs of ${name}`}
+      db={db}
       onClose={onClose}
       footer={<Button onClick={onClose}>Close</Button>}
     >
-      {runs === null && (
-        <EmptyState icon="queue" title="The cluster keeps no runs yet">
-          It begins once all its nodes run release 0.7.0.
-        </EmptyState>
-      )}
-      {runs?.length === 0 && <EmptyState icon="queue" title="No run has ended yet" />}
-      {runs !== null && runs.length > 0 && (
-        <div className="schedule-table">
-          <Table
-            label="Runs"
-            columns={columns}
-            rows={runs}
-            rowKey={(run) => `${runs.indexOf(run)}`}
-          />
-        </div>
-      )}
+      <Show reading={schedules}>
+        {(all) => <Runs runs={all.find((each) => each.name === name)?.runs} />}
+      </Show>
     </Dialog>
+  );
+}
+
+function Runs({ runs }: { runs: Schedule['runs'] | undefined }): ReactNode {
+  if (runs === undefined) return <EmptyState icon="queue" title="The schedule was deleted" />;
+  if (runs === null) {
+    return (
+      <EmptyState icon="queue" title="The cluster keeps no runs yet">
+        It begins once all its nodes run release 0.7.0.
+      </EmptyState>
+    );
+  }
+  if (runs.length === 0) return <EmptyState icon="queue" title="No run has ended yet" />;
+  return (
+    <div className="schedule-table">
+      <Table label="Runs" columns={columns} rows={runs} rowKey={(run) => `${runs.indexOf(run)}`} />
+    </div>
   );
 }
 
@@ -86,7 +99,13 @@ export function RunDialog(props: { db: Db; name: string; onClose: () => void }):
     toast(cause === undefined ? 'Run queued' : `Run queued. It waits, because ${cause}.`);
   };
   return (
-    <ConfirmDialog title={`Run ${name} now?`} action="Run" onConfirm={run} onClose={onClose}>
+    <ConfirmDialog
+      title={`Run ${name} now?`}
+      db={db}
+      action="Run"
+      onConfirm={run}
+      onClose={onClose}
+    >
       <p>Its message is queued as at a tick. The next tick stays as it is.</p>
     </ConfirmDialog>
   );

@@ -1,17 +1,16 @@
 /** The schedules of a database. */
-import { useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { Schedule } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
-import { Button, Card, ConfirmDialog, EmptyState, Loaded } from '../components/index.ts';
-import { RelativeTime, Table, toast } from '../components/index.ts';
+import { Button, Card, ConfirmDialog, EmptyState, Show } from '../components/index.ts';
+import { RelativeTime, Table, toast, useOpenDialog } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { InlineValue } from '../data/value.tsx';
 import type { Db } from '../data/view.ts';
-import { nameOf, refreshMs } from './messages.tsx';
+import { nameOf } from './messages.tsx';
 import { ScheduleDialog } from './schedule-dialog.tsx';
 import { LastRun, RunDialog, RunsDialog } from './schedule-runs.tsx';
+import { useSchedules } from './use-schedules.ts';
 
 const columns: Column<Schedule>[] = [
   {
@@ -55,23 +54,8 @@ const columns: Column<Schedule>[] = [
 ];
 
 export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): ReactNode {
-  const [isAdding, setAdding] = useState(false);
-  const [deleting, setDeleting] = useState<string>();
-  const [running, setRunning] = useState<string>();
-  const [shownName, setShownName] = useState<string>();
-  const query = useQuery({
-    queryKey: ['schedules', db],
-    queryFn: async ({ signal }) =>
-      await api.get<Schedule[]>(withQuery('/schedules', { db }), signal),
-    refetchInterval: refreshMs,
-  });
-  const remove = async (): Promise<void> => {
-    await api
-      .post(withQuery('/schedules/delete', { db }), { name: deleting })
-      .finally(() => void query.refetch());
-    toast('Schedule deleted');
-  };
-  const shown = query.data?.find(({ name }) => name === shownName);
+  const schedules = useSchedules(db);
+  const open = useOpenDialog();
   const lastRun: Column<Schedule> = {
     header: 'Last run',
     render: ({ runs }) => <LastRun runs={runs} />,
@@ -82,7 +66,12 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
     numeric: true,
     render: ({ name }) => (
       <>
-        <Button small variant="ghost" icon="table" onClick={() => setShownName(name)}>
+        <Button
+          small
+          variant="ghost"
+          icon="table"
+          onClick={() => open((onClose) => <RunsDialog db={db} name={name} onClose={onClose} />)}
+        >
           Runs
         </Button>
         <Button
@@ -90,7 +79,7 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
           variant="ghost"
           icon="play"
           disabled={isReadOnly}
-          onClick={() => setRunning(name)}
+          onClick={() => open((onClose) => <RunDialog db={db} name={name} onClose={onClose} />)}
         >
           Run now
         </Button>
@@ -100,56 +89,62 @@ export function Schedules({ db, isReadOnly }: { db: Db; isReadOnly: boolean }): 
           icon="trash"
           disabled={isReadOnly}
           aria-label="Delete"
-          onClick={() => setDeleting(name)}
+          onClick={() => open((onClose) => <DeleteDialog db={db} name={name} onClose={onClose} />)}
         />
       </>
     ),
   };
   const add = (
-    <Button small icon="plus" disabled={isReadOnly} onClick={() => setAdding(true)}>
+    <Button
+      small
+      icon="plus"
+      disabled={isReadOnly}
+      onClick={() => open((onClose) => <ScheduleDialog db={db} onClose={onClose} />)}
+    >
       New schedule
     </Button>
   );
   return (
-    <>
-      <Card title="Schedules" flush actions={add}>
-        <Loaded query={query}>
-          {(rows) =>
-            rows.length === 0 ? (
-              <EmptyState icon="queue" title="Nothing is scheduled">
-                <code>kv.schedule()</code> enqueues a message for each tick of a cron expression.
-              </EmptyState>
-            ) : (
-              <div className="schedule-table">
-                <Table
-                  label="Schedules"
-                  columns={[...columns, lastRun, actions]}
-                  rows={rows}
-                  rowKey={({ name }) => name}
-                />
-              </div>
-            )
-          }
-        </Loaded>
-      </Card>
-      {isAdding && (
-        <ScheduleDialog db={db} existing={query.data ?? []} onClose={() => setAdding(false)} />
-      )}
-      {shown && <RunsDialog schedule={shown} onClose={() => setShownName(undefined)} />}
-      {running !== undefined && (
-        <RunDialog db={db} name={running} onClose={() => setRunning(undefined)} />
-      )}
-      {deleting !== undefined && (
-        <ConfirmDialog
-          title={`Delete the schedule ${deleting}?`}
-          action="Delete schedule"
-          danger
-          onConfirm={remove}
-          onClose={() => setDeleting(undefined)}
-        >
-          <p>Its queued messages stay. A program that declares it will create it again.</p>
-        </ConfirmDialog>
-      )}
-    </>
+    <Card title="Schedules" flush actions={add}>
+      <Show reading={schedules}>
+        {(rows) =>
+          rows.length === 0 ? (
+            <EmptyState icon="queue" title="Nothing is scheduled">
+              <code>kv.schedule()</code> enqueues a message for each tick of a cron expression.
+            </EmptyState>
+          ) : (
+            <div className="schedule-table">
+              <Table
+                label="Schedules"
+                columns={[...columns, lastRun, actions]}
+                rows={rows}
+                rowKey={({ name }) => name}
+              />
+            </div>
+          )
+        }
+      </Show>
+    </Card>
+  );
+}
+
+function DeleteDialog(props: { db: Db; name: string; onClose: () => void }): ReactNode {
+  const { db, name, onClose } = props;
+  const { refresh } = useSchedules(db);
+  const remove = async (): Promise<void> => {
+    await api.post(withQuery('/schedules/delete', { db }), { name }).finally(refresh);
+    toast('Schedule deleted');
+  };
+  return (
+    <ConfirmDialog
+      title={`Delete the schedule ${name}?`}
+      db={db}
+      action="Delete schedule"
+      danger
+      onConfirm={remove}
+      onClose={onClose}
+    >
+      <p>Its queued messages stay. A program that declares it will create it again.</p>
+    </ConfirmDialog>
   );
 }

@@ -36,6 +36,7 @@ export function SendDialog({ db, topic: first, onClose }: Props): ReactNode {
   return (
     <FormDialog
       title="Send a message"
+      db={db}
       action="Send"
       submit={send}
       hidesError={positionOf(send.error) !== undefined}

@@ -1,16 +1,6 @@
 import type { ReactNode } from 'react';
 import type { Covered } from '../../../server/history/types.ts';
-import { ErrorState, formatDateTime, Loaded, Notice } from '../../components/index.ts';
-
-/** Unlike `Loaded`, drops a result whose refresh has failed, because that result would say that nothing happened since. */
-export function Fresh<Data>(props: Parameters<typeof Loaded<Data>>[0]): ReactNode {
-  const { error, refetch } = props.query;
-  return error ? (
-    <ErrorState error={error} onRetry={() => void refetch()} />
-  ) : (
-    <Loaded {...props} />
-  );
-}
+import { formatDateTime, Notice } from '../../components/index.ts';
 
 export function Gaps({ coverage }: { coverage: Covered }): ReactNode {
   return coverage.gaps.map(({ fromMs, toMs, cause }, at) => (

@@ -10,11 +10,12 @@ import {
   formatBytes,
   formatDateTime,
   plural,
+  Show,
 } from '../../components/index.ts';
 import type { Tone } from '../../components/index.ts';
 import { ValueTree } from '../value.tsx';
 import type { Db } from '../view.ts';
-import { describeSilence, Fresh, Gaps, Retained } from './coverage.tsx';
+import { describeSilence, Gaps, Retained } from './coverage.tsx';
 import { useHistory } from './queries.ts';
 
 const kinds: Readonly<Record<EntryChange['kind'], { label: string; tone: Tone }>> = {
@@ -25,20 +26,15 @@ const kinds: Readonly<Record<EntryChange['kind'], { label: string; tone: Tone }>
 };
 
 export function EntryHistory({ db, path }: { db: Db; path: string }): ReactNode {
-  const query = useHistory<KeyChanges>(withQuery('/history/key', { db, key: path }));
+  const reading = useHistory<KeyChanges>(withQuery('/history/key', { db, key: path }));
   return (
     <div className="entry-history stack">
-      <Fresh query={query}>
+      <Show reading={reading}>
         {({ changes, omitted, coverage }) => (
           <>
             <div className="history-bar">
               <Retained coverage={coverage} />
-              <Button
-                small
-                icon="refresh"
-                busy={query.isFetching}
-                onClick={() => void query.refetch()}
-              >
+              <Button small icon="refresh" busy={reading.isFetching} onClick={reading.refresh}>
                 Refresh
               </Button>
             </div>
@@ -59,7 +55,7 @@ export function EntryHistory({ db, path }: { db: Db; path: string }): ReactNode 
             )}
           </>
         )}
-      </Fresh>
+      </Show>
     </div>
   );
 }

@@ -11,6 +11,7 @@ import {
   formatDateTime,
   Notice,
   plural,
+  Show,
   Table,
 } from '../../components/index.ts';
 import type { Column } from '../../components/index.ts';
@@ -19,7 +20,7 @@ import { hrefOf, pathOf } from '../view.ts';
 import type { Db } from '../view.ts';
 import { barsOf, partsIn } from './bars.ts';
 import { Chart } from './chart.tsx';
-import { describeSilence, Fresh, Gaps, Retained } from './coverage.tsx';
+import { describeSilence, Gaps, Retained } from './coverage.tsx';
 import { useHistory } from './queries.ts';
 import { UndoForm } from './undo-form.tsx';
 import type { Choice } from './undo-form.tsx';
@@ -38,9 +39,9 @@ export function PrefixHistory({ db, prefix, isReadOnly }: Props): ReactNode {
   const [period, setPeriod] = useState('All that is retained');
   const [choice, setChoice] = useState<Choice>({ fromMs: NaN, toMs: NaN, only: null });
   const lastMs = periods[period];
-  const query = useHistory<PrefixChanges>(withQuery('/history/prefix', { db, prefix, lastMs }));
+  const reading = useHistory<PrefixChanges>(withQuery('/history/prefix', { db, prefix, lastMs }));
   const span = choice.fromMs < choice.toMs ? choice : undefined;
-  const refresh = (): void => void query.refetch();
+  const { refresh } = reading;
   return (
     <section className="prefix-history stack" aria-label="History">
       <div className="history-bar">
@@ -54,12 +55,12 @@ export function PrefixHistory({ db, prefix, isReadOnly }: Props): ReactNode {
             <option key={name}>{name}</option>
           ))}
         </select>
-        {query.isSuccess && <Retained coverage={query.data.coverage} />}
-        <Button small icon="refresh" busy={query.isFetching} onClick={refresh}>
+        {reading.state === 'current' && <Retained coverage={reading.data.coverage} />}
+        <Button small icon="refresh" busy={reading.isFetching} onClick={refresh}>
           Refresh
         </Button>
       </div>
-      <Fresh query={query}>
+      <Show reading={reading}>
         {(history) => (
           <>
             <Caveats history={history} />
@@ -80,7 +81,7 @@ export function PrefixHistory({ db, prefix, isReadOnly }: Props): ReactNode {
             )}
           </>
         )}
-      </Fresh>
+      </Show>
       {/* An undo reads the backup, so it also works where the history does not reach. */}
       <UndoForm
         db={db}
@@ -90,7 +91,7 @@ export function PrefixHistory({ db, prefix, isReadOnly }: Props): ReactNode {
         onChange={setChoice}
         onClosed={refresh}
       />
-      {query.isSuccess && <Parts db={db} history={query.data} span={span} />}
+      {reading.state === 'current' && <Parts db={db} history={reading.data} span={span} />}
     </section>
   );
 }

@@ -57,6 +57,9 @@ export function UndoDialog(props: Props): ReactNode {
     <Dialog
       wide
       title={isPreview ? 'Preview of the undo' : 'Undo'}
+      db={undo?.db ?? undefined}
+      error={error}
+      outcome={undo && <Outcome undo={undo} />}
       footer={footer}
       onClose={onClose}
     >
@@ -83,7 +86,6 @@ export function UndoDialog(props: Props): ReactNode {
           </label>
         </div>
       )}
-      {error && <Notice tone="danger">{error.message}</Notice>}
     </Dialog>
   );
 }
@@ -94,12 +96,11 @@ function changedKeys({ inside, outside }: UndoOutcome): number {
 
 function Progress({ undo }: { undo: Undo }): ReactNode {
   const { request, isPreview } = undo;
-  const db = undo.state === 'done' ? undo.outcome.database : (undo.db ?? undefined);
   return (
     <>
       <p>
         The commits {request.only === null ? 'that changed' : commitKinds[request.only]} keys{' '}
-        <Scope db={db} parts={undo.prefix} />, from {formatDateTime(request.fromMs)} to{' '}
+        <Scope db={undefined} parts={undo.prefix} />, from {formatDateTime(request.fromMs)} to{' '}
         {formatDateTime(request.toMs)}.
       </p>
       {undo.state === 'running' && (
@@ -111,21 +112,36 @@ function Progress({ undo }: { undo: Undo }): ReactNode {
           </p>
         </>
       )}
-      {undo.state === 'failed' && (
-        <Notice tone="danger">
-          {sentence(undo.message)}{' '}
-          {isPreview
-            ? 'Nothing was written.'
-            : 'Some keys may already be undone. It is safe to undo the same span again.'}
-        </Notice>
+      {undo.state === 'done' && (
+        <>
+          <Group title="Under the prefix" kinds={effectKinds} keys={undo.outcome.inside} />
+          <Group
+            title="Outside the prefix, in the same commits"
+            kinds={effectKinds}
+            keys={undo.outcome.outside}
+          />
+          <Group title="Left unchanged" kinds={leftKinds} keys={undo.outcome.left} />
+        </>
       )}
-      {undo.state === 'done' && <Report outcome={undo.outcome} isPreview={isPreview} />}
     </>
   );
 }
 
-function Report({ outcome, isPreview }: { outcome: UndoOutcome; isPreview: boolean }): ReactNode {
-  const { commits, alreadyUndone, expired, inside, outside, left } = outcome;
+function Outcome({ undo }: { undo: Undo }): ReactNode {
+  const { isPreview } = undo;
+  if (undo.state === 'running') return null;
+  if (undo.state === 'failed') {
+    return (
+      <Notice tone="danger">
+        {sentence(undo.message)}{' '}
+        {isPreview
+          ? 'Nothing was written.'
+          : 'Some keys may already be undone. It is safe to undo the same span again.'}
+      </Notice>
+    );
+  }
+  const { outcome } = undo;
+  const { commits, alreadyUndone, expired, left } = outcome;
   const count = changedKeys(outcome);
   const leftCount = leftKinds.reduce((sum, kind) => sum + left[kind].count, 0);
   const summary = [
@@ -137,14 +153,9 @@ function Report({ outcome, isPreview }: { outcome: UndoOutcome; isPreview: boole
     expired > 0 && `Expired by now: ${plural(expired, 'key')}.`,
   ];
   return (
-    <>
-      <Notice tone={leftCount > 0 ? 'warning' : isPreview ? 'neutral' : 'ok'}>
-        {summary.filter((text) => text !== false).join(' ')}
-      </Notice>
-      <Group title="Under the prefix" kinds={effectKinds} keys={inside} />
-      <Group title="Outside the prefix, in the same commits" kinds={effectKinds} keys={outside} />
-      <Group title="Left unchanged" kinds={leftKinds} keys={left} />
-    </>
+    <Notice tone={leftCount > 0 ? 'warning' : isPreview ? 'neutral' : 'ok'}>
+      {summary.filter((text) => text !== false).join(' ')}
+    </Notice>
   );
 }
 

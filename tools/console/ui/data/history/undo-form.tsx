@@ -3,7 +3,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
 import type { Span, Undo, UndoRequest } from '../../../server/history/types.ts';
-import { api, useSession, withQuery } from '../../api/index.ts';
+import { api, hasData, useSession, withQuery } from '../../api/index.ts';
 import { Button, Field, formatDateTime, Notice, TextField } from '../../components/index.ts';
 import { Scope } from '../text.tsx';
 import type { Db } from '../view.ts';
@@ -28,8 +28,8 @@ const endings = { running: 'is running', done: 'has ended', failed: 'has failed'
 export function UndoForm({ db, prefix, isReadOnly, choice, onChange, onClosed }: Props): ReactNode {
   const client = useQueryClient();
   const hasBackups = useSession().capabilities.backups;
-  const query = useUndo();
-  const latest = query.data;
+  const reading = useUndo();
+  const latest = hasData(reading) ? reading.data : undefined;
   /** The id of the undo in the dialog. */
   const [shown, setShown] = useState<string>();
   const start = useMutation({
@@ -41,7 +41,7 @@ export function UndoForm({ db, prefix, isReadOnly, choice, onChange, onClosed }:
       setShown(undo.id);
     },
     // The undo may have started all the same.
-    onError: () => void query.refetch(),
+    onError: reading.refresh,
   });
   const preview = (body: UndoRequest): void =>
     start.mutate({ path: withQuery('/history/undo', { db }), body });
@@ -52,7 +52,11 @@ export function UndoForm({ db, prefix, isReadOnly, choice, onChange, onClosed }:
     setShown(undefined);
   };
   if (!hasBackups)
-    return <p className="muted history-note">An undo needs a server with continuous backup.</p>;
+    return (
+      <p className="muted history-note">
+        An undo needs a server with continuous backup, and an admin token.
+      </p>
+    );
   const timeField = (label: string, name: keyof Span): ReactNode => (
     <TextField
       label={label}
@@ -101,7 +105,10 @@ export function UndoForm({ db, prefix, isReadOnly, choice, onChange, onClosed }:
       {latest?.isPreview === false && (
         <Notice tone={latest.state === 'failed' && shown === undefined ? 'warning' : 'neutral'}>
           The undo <Scope db={latest.db ?? undefined} parts={latest.prefix} />{' '}
-          {endings[latest.state]}.{' '}
+          {latest.state === 'running' && reading.state === 'old'
+            ? 'was running when the console last responded'
+            : endings[latest.state]}
+          .{' '}
           <Button small onClick={() => setShown(latest.id)}>
             Show details
           </Button>
@@ -111,7 +118,7 @@ export function UndoForm({ db, prefix, isReadOnly, choice, onChange, onClosed }:
         <UndoDialog
           undo={latest?.id === shown ? latest : undefined}
           isBusy={start.isPending}
-          error={start.error ?? query.error}
+          error={start.error ?? ('error' in reading ? reading.error : null)}
           onPreview={preview}
           onConfirm={() => start.mutate({ path: `/history/undo/${shown}/confirm` })}
           onClose={close}

@@ -6,7 +6,7 @@ import { filtersMax, operators } from '../../../server/search/types.ts';
 import type { Filter, Operator } from '../../../server/search/types.ts';
 import { Button } from '../../components/index.ts';
 import { useKeyDown } from '../key-down.ts';
-import { Visible } from '../text.tsx';
+import { unescapeField, Visible } from '../text.tsx';
 import { hrefOf, isSearch, searching } from '../view.ts';
 import type { View } from '../view.ts';
 
@@ -28,7 +28,7 @@ const otherField = '[';
 const textCharactersMax = 500;
 
 export function nameOf(field: string): string {
-  return field === '' ? 'Key' : field === '.' ? 'Value' : field;
+  return field === '' ? 'Key' : field === '.' ? 'Value' : unescapeField(field);
 }
 
 type Props = { view: View; paths: readonly string[]; hasFolders: boolean; children: ReactNode };

@@ -5,7 +5,7 @@ import { navigate } from 'wouter/use-browser-location';
 import type { Index } from '../../../server/indexes/types.ts';
 import { withQuery } from '../../api/index.ts';
 import { Badge, Button, Icon, plural } from '../../components/index.ts';
-import { Visible } from '../text.tsx';
+import { unescapeField, Visible } from '../text.tsx';
 import { firstPage, hrefOf } from '../view.ts';
 import type { View } from '../view.ts';
 import type { SearchProgress } from './use-search.ts';
@@ -55,7 +55,9 @@ export function SearchStatus({
               It leaves out entries whose{' '}
               <code>
                 <Visible
-                  text={needs.map((field) => (field === '.' ? 'value' : field)).join(' or ')}
+                  text={needs
+                    .map((field) => (field === '.' ? 'value' : unescapeField(field)))
+                    .join(' or ')}
                 />
               </code>{' '}
               is missing, null or an object.{' '}

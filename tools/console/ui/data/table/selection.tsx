@@ -99,6 +99,7 @@ export function SelectionActions({ db, selection, isReadOnly }: Props): ReactNod
       {doomed && (
         <ConfirmDialog
           title={`${action}?`}
+          db={db}
           action={action}
           danger
           onConfirm={remove}

@@ -2,14 +2,13 @@
  * Runs a search step by step, and keeps one page of it. A search of one step follows every change. A longer one runs
  * once, and then only its rows are read again.
  */
-import { useQuery } from '@tanstack/react-query';
-import type { UseQueryResult } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import type { EntrySummary } from '../../../server/data/types.ts';
 import { keepBest } from '../../../server/search/best.ts';
 import { pageRows } from '../../../server/search/types.ts';
 import type { SearchStep } from '../../../server/search/types.ts';
-import { api, withQuery } from '../../api/index.ts';
+import { api, hasData, useReading, withQuery } from '../../api/index.ts';
+import type { Reading } from '../../api/index.ts';
 import { addressOf, fieldsOf, isSearch, pathOf } from '../view.ts';
 import type { View } from '../view.ts';
 import type { Sheet } from './lines.ts';
@@ -24,7 +23,7 @@ type Run = {
   readonly error?: Error;
 };
 
-export type SearchProgress = Pick<SearchStep, 'method' | 'scanned'> & {
+export type SearchProgress = Pick<SearchStep, 'method' | 'scanned' | 'hints'> & {
   readonly state: 'running' | 'stopped' | 'done';
   readonly isLive: boolean;
   readonly error: Error | undefined;
@@ -33,7 +32,7 @@ export type SearchProgress = Pick<SearchStep, 'method' | 'scanned'> & {
 };
 
 type Search = {
-  readonly query: UseQueryResult;
+  readonly reading: Reading<unknown>;
   readonly sheet?: Sheet;
   readonly progress?: SearchProgress;
 };
@@ -43,7 +42,7 @@ export function useSearch(view: View, indexes: string): Search {
   const { db } = view;
   const address = addressOf('/data/search', { ...view, key: undefined, history: undefined });
   const [round, setRound] = useState(0);
-  const query = useQuery<First>({
+  const reading = useReading<First>({
     queryKey: ['data', db, address, indexes, round],
     queryFn: async ({ signal }) => ({
       step: await api.get<SearchStep>(address, signal),
@@ -53,9 +52,8 @@ export function useSearch(view: View, indexes: string): Search {
     enabled: ({ state }) => isSearch(view) && !state.data?.step.cursor,
     placeholderData: (shown) => (shown?.view.prefix === view.prefix ? shown : undefined),
     structuralSharing: false,
-    gcTime: 0,
   });
-  const first = isSearch(view) ? query.data : undefined;
+  const { data: first, isPrevious = false } = isSearch(view) && hasData(reading) ? reading : {};
   const [latest, setRun] = useState<Run>();
   // An index that starts to build must not resume a scan.
   const staysStopped =
@@ -67,7 +65,7 @@ export function useSearch(view: View, indexes: string): Search {
     isStopped = staysStopped,
     error,
   } = (latest?.first === first ? latest : undefined) ?? {};
-  const isRunning = Boolean(total?.cursor) && !isStopped && !query.isPlaceholderData;
+  const isRunning = Boolean(total?.cursor) && !isStopped && !isPrevious;
   useEffect(() => {
     if (!isRunning || first === undefined || total === undefined) return undefined;
     const abort = new AbortController();
@@ -83,27 +81,28 @@ export function useSearch(view: View, indexes: string): Search {
   const sheet = first && total && pageOf(first, total);
   const isLive = !first?.step.cursor;
   const body = { keys: sheet?.lines.map(({ path }) => path), fields: fieldsOf(view) };
-  const { data: current } = useQuery({
+  const rows = useReading({
     queryKey: ['data', db, body, isLive, isRunning],
     queryFn: async () =>
       await api.post<(EntrySummary | null)[]>(withQuery('/data/entries/preview', { db }), body),
     enabled: !isLive && !isRunning,
-    gcTime: 0,
   });
-  if (first === undefined || total === undefined || sheet === undefined) return { query };
+  const current = hasData(rows) ? rows.data : undefined;
+  if (first === undefined || total === undefined || sheet === undefined) return { reading };
   const lines = sheet.lines
     .map((line, at) => (current ? { ...line, entry: current[at] ?? null } : line))
     .filter(({ entry }) => entry !== null);
   const progress: SearchProgress = {
     method: total.method,
     scanned: total.scanned,
+    hints: total.hints,
     state: total.cursor === '' ? 'done' : isStopped ? 'stopped' : 'running',
     isLive,
-    error,
+    error: error ?? (!isLive && 'error' in rows ? rows.error : undefined),
     setStopped: (stops) => setRun({ first, total, isStopped: stops }),
     restart: () => setRound(round + 1),
   };
-  return { query, sheet: { ...sheet, lines }, progress };
+  return { reading, sheet: { ...sheet, lines }, progress };
 }
 
 function add(total: SearchStep, step: SearchStep): SearchStep {
