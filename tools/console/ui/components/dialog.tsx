@@ -25,8 +25,6 @@ export type DialogProps = {
   wide?: boolean;
   /** What closing would lose now, as a sentence. */
   loss?: string | undefined;
-  /** Superseded by `loss`. */
-  guarded?: boolean;
   error?: Error | null | undefined;
   /** The progress or the result. */
   outcome?: ReactNode;
@@ -45,8 +43,7 @@ const LeaveContext = createContext<(() => void) | undefined>(undefined);
 
 /** A modal form, open while it is mounted. The browser keeps the focus inside, and gives it back afterwards. */
 export function Dialog(props: DialogProps): ReactNode {
-  const { title, wide = false, error, outcome, onClose, onEdit, footer, children } = props;
-  const loss = props.loss ?? (props.guarded === true ? 'Your changes are not saved.' : undefined);
+  const { title, wide = false, loss, error, outcome, onClose, onEdit, footer, children } = props;
   const [database] = useState(useDatabaseLabel(props.db));
   const submit = useSingleSubmit(props);
   useLeaveGuard(loss, onClose);

@@ -14,7 +14,7 @@ export { Card, PageHeader } from './layout.tsx';
 export { Pager, SearchBox, usePaging, useTyped } from './paging.tsx';
 export type { Paging } from './paging.tsx';
 export { Show } from './show.tsx';
-export { EmptyState, ErrorState, Loaded, Loading, Notice } from './states.tsx';
+export { EmptyState, ErrorState, Loading, Notice } from './states.tsx';
 export { Table } from './table.tsx';
 export type { Column } from './table.tsx';
 export { TextField } from './text-field.tsx';

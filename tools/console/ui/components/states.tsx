@@ -1,5 +1,4 @@
 /** What a page shows instead of its content, or above it. */
-import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ApiError } from '../api/client.ts';
 import type { Tone } from './badge.tsx';
@@ -77,27 +76,6 @@ export function ErrorState({ error, onRetry }: { error: Error; onRetry?: () => v
         {error.message}
       </EmptyState>
     </div>
-  );
-}
-
-type LoadedProps<Data> = { query: UseQueryResult<Data>; children: (data: Data) => ReactNode };
-
-/** Superseded by `Show`. */
-export function Loaded<Data>({ query, children }: LoadedProps<Data>): ReactNode {
-  const { data, error } = query;
-  if (data === undefined) {
-    return error ? <ErrorState error={error} onRetry={() => void query.refetch()} /> : <Loading />;
-  }
-  return (
-    <>
-      {/* The frame reports a stopped console. */}
-      {error && describe(error) !== stopped && (
-        <Notice tone="warning" title={describe(error).title}>
-          This may be out of date. {error.message}
-        </Notice>
-      )}
-      {children(data)}
-    </>
   );
 }
 

@@ -10,6 +10,7 @@ import {
   Notice,
   plural,
   sentence,
+  withLocalTimes,
 } from '../../components/index.ts';
 import { Key, Scope, Visible } from '../text.tsx';
 
@@ -133,7 +134,7 @@ function Outcome({ undo }: { undo: Undo }): ReactNode {
   if (undo.state === 'failed') {
     return (
       <Notice tone="danger">
-        {sentence(undo.message)}{' '}
+        {sentence(withLocalTimes(undo.message))}{' '}
         {isPreview
           ? 'Nothing was written.'
           : 'Some keys may already be undone. It is safe to undo the same span again.'}
