@@ -4,6 +4,7 @@ import {
   formatCompact,
   formatDateTime,
   formatDuration,
+  formatMib,
   formatRelative,
   plural,
   sentence,
@@ -56,4 +57,12 @@ test.each([
   ['kvorum-0 lags.', 'kvorum-0 lags.'],
 ])('"%s" as a sentence', (phrase, text) => {
   expect(sentence(phrase)).toBe(text);
+});
+
+test.each([
+  [104_858, '0.1'],
+  [1, '0.000001'],
+  [3 * 1024 ** 3, '3072'],
+])('a limit of %d bytes reopens as %s MiB', (bytes, text) => {
+  expect(formatMib(bytes)).toBe(text);
 });

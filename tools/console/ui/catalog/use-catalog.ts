@@ -1,8 +1,8 @@
 import { keepPreviousData, useQueryClient } from '@tanstack/react-query';
-import type { Databases } from '../../server/data/types.ts';
-import { api, hasData, useReading, withQuery } from '../api/index.ts';
+import { api, useReading, withQuery } from '../api/index.ts';
 import type { Reading } from '../api/index.ts';
-import { usePaging, useTyped, type Paging } from '../components/index.ts';
+import { usePaging, type Paging } from '../components/index.ts';
+import { useDatabaseNames } from '../data/database-select.tsx';
 
 const refreshMs = 5000;
 /** A search makes the node visit the whole list. */
@@ -26,14 +26,7 @@ export function useCatalogPage<Data>(list: 'databases' | 'tokens'): Listed<Data>
 
 /** The first databases that match `text`, as suggestions. There are none without a response. */
 export function useNames(text: string): readonly { name: string; group: string | undefined }[] {
-  const path = withQuery('/data/databases', { search: useTyped(text) });
-  const reading = useReading<Databases>({
-    queryKey: ['catalog', path],
-    queryFn: async ({ signal }) => await api.get<Databases>(path, signal),
-    placeholderData: keepPreviousData,
-  });
-  if (!hasData(reading)) return [];
-  const { names, groups } = reading.data;
+  const { names, groups } = useDatabaseNames(text);
   return names.map((name, at) => ({ name, group: groups?.[at] ?? undefined }));
 }
 
