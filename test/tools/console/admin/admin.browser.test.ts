@@ -85,7 +85,7 @@ test('sends a message, retries one that was given up, and deletes others', async
   await waiting.getByText('unwanted').waitFor({ state: 'detached' });
   expect(await kv.queue('mail').peek()).toMatchObject([{ value: 'doomed' }]);
   await press('Purge');
-  await press('Delete all messages');
+  await press('Delete all waiting messages');
   await page.getByText('No message is waiting').waitFor();
 });
 
@@ -198,6 +198,9 @@ test('restores the moment before a deletion as a new database', async () => {
     .waitFor();
   await page.getByRole('link', { name: 'Open rescue' }).click();
   await page.getByRole('row', { name: /precious.*kept/ }).waitFor();
+  // The last test lists the backups.
+  const again = new TestProcess(['backup', 'start', repository, '--endpoint', endpoints.join()]);
+  expect(await again.exited).toMatchObject({ code: 0 });
 });
 
 test('creates and drops a database, and creates and revokes tokens', async () => {

@@ -203,3 +203,11 @@ test("the program for React follows its user's entry", async () => {
   await page.getByRole('button', { name: 'hello' }).waitFor();
   expect(await storedFor('eve')).toContain('hello');
 });
+
+test('the program for React shows why it cannot reach the nodes', async () => {
+  // This is all that a page learns of a refusal by CORS.
+  const refuse = 'globalThis.fetch = () => Promise.reject(new TypeError("Failed to fetch"));';
+  const render = `import { createRoot } from "react-dom/client"; createRoot(document.body).render(<App />);`;
+  const page = await openProgram('React', 'eve', (text) => `${refuse}\n${text}\n${render}`);
+  expect(await page.getByRole('alert').innerText()).toContain(`--cors-origins ${origin}`);
+});

@@ -19,6 +19,8 @@ const screens = [
 
 type Case = {
   readonly path: string;
+  /** Texts for fields of the page, by label. */
+  readonly fields?: Readonly<Record<string, string>>;
   /** The names of the buttons and checkboxes that open it. */
   readonly clicks: readonly (string | RegExp)[];
   /** Default: its submit fails. A path: it has no submit, and this read fails. `nothing`: it sends no request. */
@@ -50,7 +52,12 @@ const cases: Readonly<Record<string, readonly Case[]>> = {
   ],
   'data/editor.tsx': [{ path: folder, clicks: ['New entry'] }],
   'data/history/undo-dialog.tsx': [
-    { path: `${folder}&history=1`, clicks: ['Preview undo'], fails: '/api/history/undo' },
+    {
+      path: `${folder}&history=1`,
+      fields: { From: '2020-01-01T00:00', To: '2020-01-02T00:00' },
+      clicks: ['Preview undo'],
+      fails: '/api/history/undo',
+    },
   ],
   'data/table/selection.tsx': [{ path: folder, clicks: ['Select users/ada', 'Delete selected'] }],
   'data/transfer-dialogs.tsx': [
@@ -131,7 +138,11 @@ async function fillIn(dialog: Locator): Promise<void> {
   for (const summary of await dialog.locator('summary').all()) await summary.click();
 }
 
-async function check(page: Page, origin: string, { path, clicks, fails }: Case): Promise<void> {
+async function check(
+  page: Page,
+  origin: string,
+  { path, fields = {}, clicks, fails }: Case,
+): Promise<void> {
   const message = `it failed${', and this is the long reason why'.repeat(4)}`;
   const failWhere = async (isFailing: (method: string, path: string) => boolean) =>
     await page.route('**/api/**', async (route) => {
@@ -146,6 +157,8 @@ async function check(page: Page, origin: string, { path, clicks, fails }: Case):
   await page.unrouteAll({ behavior: 'ignoreErrors' });
   if (!failsOnceOpen) await failReads();
   await page.goto(origin + path);
+  for (const [label, text] of Object.entries(fields))
+    await page.getByLabel(label, { exact: true }).fill(text);
   for (const name of clicks) {
     const named = { name, exact: true };
     await page.getByRole('button', named).or(page.getByRole('checkbox', named)).last().click();
@@ -180,7 +193,6 @@ test('every dialog keeps its error in view', { timeout: 600_000 }, async () => {
   const problems: string[] = [];
   const checkAll = async (viewport: (typeof screens)[number]) => {
     const page = await browser.open(served.link('/nothing'), { viewport });
-    page.setDefaultTimeout(15_000);
     page.on('dialog', (question) => void question.accept());
     await page.getByText('There is no such page').waitFor();
     for (const [file, own] of Object.entries(cases)) {
