@@ -132,7 +132,7 @@ async function fillIn(dialog: Locator): Promise<void> {
     await input.setInputFiles({ name: 'a.json', mimeType: 'text/plain', buffer: Buffer.from('1') });
   for (const label of await dialog.getByText(/^Type \S+ to confirm$/).all())
     await label.fill((await label.innerText()).split(' ')[1]);
-  if (/^Move/.test(await dialog.getByRole('heading').first().innerText()))
+  if ((await dialog.getByRole('heading').first().innerText()).startsWith('Move'))
     await dialog.getByLabel('To group').selectOption({ index: 1 });
   // The longest form is the one that hides an error.
   for (const summary of await dialog.locator('summary').all()) await summary.click();
@@ -174,7 +174,7 @@ async function check(
   else {
     const error = dialog.getByText(message).last();
     await error.waitFor();
-    expect(await isInView(error), 'the error is in view').toBe(true);
+    if (!(await isInView(error))) throw new Error('the error is not in view');
   }
   for (const button of await dialog.locator('.dialog-footer button').all())
     expect(await isInView(button), 'each button is in view').toBe(true);

@@ -64,8 +64,8 @@ async function expectNoClaim(page: Page, known: readonly string[]): Promise<void
   }`);
   // Every page tries again within two heartbeats.
   for (let count = 0; count < 3; count++) await page.waitForResponse('**/api/session');
-  expect(await page.evaluate('hasFlickered'), message).toBe(false);
-  expect(await claims(), message).toEqual(honest);
+  expect([message, await page.evaluate('hasFlickered')]).toEqual([message, false]);
+  expect([message, await claims()]).toEqual([message, honest]);
 }
 
 async function openEveryPage(): Promise<Page[]> {

@@ -36,6 +36,6 @@ export async function addSampleData(backend: Backend): Promise<void> {
   const { request } = await openTestConsole(backend);
   for (const [path, body] of Object.entries(bodies)) {
     const response = await request('POST', `/api/${path}`, body);
-    expect(response.status, await response.text()).toBe(200);
+    expect([response.status, await response.text()]).toEqual([200, expect.any(String)]);
   }
 }

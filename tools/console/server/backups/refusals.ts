@@ -9,7 +9,7 @@ const secondMs = 1000;
 export function explainRestore(failure: CommandFailure, request: RestoreRequest): string {
   const { database, name } = request;
   const { time = '' } = failure;
-  switch (failure.reason ?? failure.code) {
+  switch (failure.reason ?? failure.code ?? '') {
     case 'ALREADY_EXISTS':
       return `the database "${name}" already exists, and a restore overwrites nothing; choose another name`;
     case 'BEFORE_PERIOD':

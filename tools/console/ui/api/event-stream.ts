@@ -78,7 +78,7 @@ async function follow<Data>(
   onEvent: Listener<Data>,
   onState: (state: StreamState) => void,
 ): Promise<void> {
-  while (!signal.aborted) {
+  for (;;) {
     const error = await read(source, signal, onEvent, () => onState({ status: 'open' }));
     if (signal.aborted) return;
     const willRetry = !refusals.test(error.code);
@@ -97,6 +97,7 @@ async function read<Data>(
 ): Promise<ApiError> {
   const connection = new AbortController();
   const end = (): void => connection.abort();
+  if (signal.aborted) return broken;
   signal.addEventListener('abort', end);
   let timer = setTimeout(end, silentMs);
   const watchdog = new TransformStream<BufferSource, BufferSource>({
@@ -118,7 +119,7 @@ async function read<Data>(
     const reader = events.getReader();
     for (
       let next = await reader.read();
-      !next.done && !signal.aborted;
+      !next.done && !connection.signal.aborted;
       next = await reader.read()
     ) {
       const { data, event = 'message' } = next.value;
