@@ -63,10 +63,7 @@ function parseAge(text: string | undefined): number | undefined {
 }
 
 /** Throws a `UsageError` that names `option`. */
-function parseVersionstamp(
-  text: string | undefined,
-  option: string,
-): Uint8Array | undefined {
+function parseVersionstamp(text: string | undefined, option: string): Uint8Array | undefined {
   if (text === undefined) return undefined;
   if (/^[0-9a-f]{20}$/i.test(text)) return Buffer.from(text, 'hex');
   throw new UsageError(`${option} ${text}: must be a versionstamp (20 hex digits)`);

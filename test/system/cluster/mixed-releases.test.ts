@@ -77,7 +77,10 @@ const script = `
   queue dlq purge --db $DB --yes
   queue schedule set yearly 0_0_1_1_* 1 --db $DB
   queue schedule list --db $DB
+  queue schedule run yearly --db $DB ? UPGRADE_REQUIRED
+  queue schedule runs yearly --db $DB ? UPGRADE_REQUIRED
   queue schedule delete yearly --db $DB
+  undo --prefix users/ --from 1s --to now --dry-run --db $GROUP-data ? UPGRADE_REQUIRED
   backup save $DIR/$DB.kvbackup --db $GROUP-data
   backup restore $DIR/$DB.kvbackup --as $DB-copy ? UPGRADE_REQUIRED
   backup restore $DIR/$DB.kvbackup --replace $GROUP-data --keep-as $DB-kept ? UPGRADE_REQUIRED
