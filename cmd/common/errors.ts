@@ -58,7 +58,7 @@ export function withRefusal<Type extends Error>(error: Type, refusal: Refusal | 
 
 export function refusalOf(error: unknown): Refusal | undefined {
   if (!(error instanceof Error)) return undefined;
-  return 'reason' in error && error.reason === 'NO_IDENTITY'
+  return error instanceof KvorumError && error.reason === 'NO_IDENTITY'
     ? { reason: error.reason }
     : refusals.get(error);
 }

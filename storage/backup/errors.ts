@@ -28,7 +28,7 @@ export class BackupError extends KvorumError {
 
 /** The reason lets the console say this without naming a flag. */
 export class NoIdentityError extends BackupError {
-  readonly reason = 'NO_IDENTITY';
+  override readonly reason = 'NO_IDENTITY';
 
   constructor(name: string) {
     super('INVALID_ARGUMENT', `${name} is encrypted; pass --identity with its key`);
