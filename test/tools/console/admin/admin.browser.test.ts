@@ -14,6 +14,7 @@ import { expectAccessible, serveConsole, useBrowser } from '../support/browser.t
 
 const markup = '<img src=x onerror=alert(1)>';
 const zoneMs = 5.5 * 3_600_000;
+const local = (atMs: number) => new Date(atMs + zoneMs).toISOString().slice(0, 19);
 const repository = mkdtempSync(join(tmpdir(), 'kvorum-console-'));
 let cluster: TestCluster;
 let endpoints: string[];
@@ -165,7 +166,6 @@ test('restores the moment before a deletion as a new database', async () => {
     await fill('Name of the new database', name);
     await press('Restore');
   };
-  const local = (atMs: number) => new Date(atMs + zoneMs).toISOString().slice(0, 19);
   const periods = page.getByRole('table', { name: 'Restorable periods' });
   const first = await periods.getByRole('cell').first().innerText();
   await press('Restore a moment');

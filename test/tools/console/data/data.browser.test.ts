@@ -392,5 +392,5 @@ test('a filter counts its matches, and suggests why there are none', async () =>
   await button('n < 70').click();
   await page.getByLabel('Field').selectOption({ label: 'Nr.' });
   await button('Apply').click();
-  await page.getByText('Nr. holds numbers as text').waitFor();
+  await expect.poll(() => page.getByText('Nr. holds numbers as text').count()).toBe(1);
 });

@@ -273,7 +273,7 @@ test.each([
   ['sp/\u00A0{id}', 'space'],
   ['"sp/{id}"', 'quote'],
   ["sp/'{id}'", 'quote'],
-  ['sp/$' + '{id}', 'dollar sign'],
+  [`sp/\${id}`, 'dollar sign'],
 ])('the key %s is refused', async (key, cause) => {
   const data = await openData();
   const path = await begin(data);

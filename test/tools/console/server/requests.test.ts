@@ -65,9 +65,9 @@ test.each([
   expect(() => validate(schema, { quota: { bytes } }, 'the body')).toThrow(message);
 });
 
+const messageOf = (error: unknown) => describeFailure(error, { isWrite: true }).body.error.message;
+
 test("a node's refusal names a field of the form, and a bug is called a bug", () => {
-  const messageOf = (error: unknown) =>
-    describeFailure(error, { isWrite: true }).body.error.message;
   const read = [encodeKey(['$nickname'])];
   const refusal = validateIssuer({ name: 'a', audiences: ['b'], keysUrl: '', read, write: [] });
   expect(messageOf(callError('INVALID_REQUEST', 'not-applied', refusal))).toMatch(
