@@ -29,8 +29,9 @@ process.on('message', (message) => {
 
 if ('pnp' in process.versions) await completeYarnFileHandles();
 
-// A restore may run in the container of a node with the smallest budget.
-if (process.argv.includes('backup') && process.argv.includes('restore')) {
+// These read a whole backup or change log, and may run in the container of a node with the smallest budget.
+const readingAll = [['backup', 'restore'], ['kv', 'history'], ['undo']];
+if (readingAll.some((words) => words.every((word) => process.argv.includes(word)))) {
   const { sizeHeap } = await import('./serve/heap-sizing.ts');
   sizeHeap(memoryBudgetBytesMin / 2, nodeOptions);
   await sizeReadThreads();
