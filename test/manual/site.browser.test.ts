@@ -21,7 +21,7 @@ const tasks = {
   'retry a job and see its failures': 'guide/queues.md#retry-a-job-and-see-its-failures',
   "show a user's live data in React": 'guide/react.md#show-a-users-live-data-in-react',
   'a node is down': 'operations/runbook.md#a-node-is-down',
-  'undo a deleted prefix': 'operations/undo.md',
+  'undo a deleted prefix': 'operations/undo.md#undo-a-deleted-prefix-or-wrong-writes',
   'the disk is full': 'operations/runbook.md#the-disk-is-full',
   'replace a dead host': 'operations/runbook.md#replace-a-dead-host',
   'all hosts are lost': 'operations/recover.md#all-hosts-are-lost',

@@ -59,7 +59,7 @@ async function followGuide(count) {
   expect(preview.stdout).toContain(`${(lost.length - 1).toLocaleString('en-US')}  to restore`);
 
   const [, from, to] = /--from (\S+) --to (\S+)/.exec(printed);
-  await drill('undo.md#undo-deletes-and-writes', async (run) => {
+  await drill('undo.md#undo-a-deleted-prefix-or-wrong-writes', async (run) => {
     // The order that was placed again stays, so the command exits with 4.
     const span = `--from ${from} --to ${to}`;
     await run(node, {
