@@ -16,7 +16,7 @@ export async function listRuns(context: Context, name: string): Promise<ExitCode
   if (lastRuns === undefined) {
     throw new CommandError('the cluster keeps no runs until all its nodes run release 0.7.0', {
       exitCode: exitCodes.otherError,
-      code: 'OTHER',
+      code: 'UPGRADE_REQUIRED',
     });
   }
   const runs = lastRuns.runs.map(decodeRun);

@@ -19,9 +19,9 @@ import { loadReleasedBuild } from '../../support/cluster/released-build.ts';
 const groups = ['g1', 'g2'];
 const publicKey = JSON.stringify({ kty: 'OKP', crv: 'Ed25519', x: 'a'.repeat(43) });
 
-/** These administer no running cluster. */
+/** These administer no running cluster, or only combine other commands. */
 const otherCommands =
-  /^(?:up|console|start|init|cert|sim|chaos|bench|help|completion|kv|queue listen|backup keygen|cluster recover)\b/;
+  /^(?:up|console|connect|start|setup|init|cert|sim|chaos|bench|help|completion|kv|queue listen|backup keygen|cluster recover)\b/;
 
 /**
  * Runs through a node of each group, for a database of each group. A line must succeed, or fail with a code after its "?".
