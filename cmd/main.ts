@@ -29,20 +29,17 @@ process.on('message', (message) => {
 
 if ('pnp' in process.versions) await completeYarnFileHandles();
 
-// These read a whole backup or change log, and may run in the container of a node with the smallest budget.
-const readingAll = [['backup', 'restore'], ['kv', 'history'], ['undo']];
-if (readingAll.some((words) => words.every((word) => process.argv.includes(word)))) {
-  const { sizeHeap } = await import('./serve/heap-sizing.ts');
-  sizeHeap(memoryBudgetBytesMin / 2, nodeOptions);
-  await sizeReadThreads();
-}
-
 const exitCode = await runProgram(process.argv.slice(2), {
   io,
   clock,
   version: readVersion(),
   openClient,
   randomBytes,
+  limitMemory: async () => {
+    const { sizeHeap } = await import('./serve/heap-sizing.ts');
+    sizeHeap(memoryBudgetBytesMin / 2, nodeOptions);
+    await sizeReadThreads();
+  },
   serve: serveUntilStopped,
   up: async (options) => {
     const { up } = await import('./up/up.ts');

@@ -80,6 +80,8 @@ export type ProgramDeps = {
   readonly version: string;
   readonly openClient: OpenClient;
   readonly randomBytes: RandomBytes;
+  /** Fits this process into the smallest memory budget. */
+  readonly limitMemory?: () => Promise<void>;
   /** Runs one node until it is stopped. Like the functions below, resolves to the exit code. */
   readonly serve: (config: NodeConfig) => Promise<number>;
   /** Runs a local cluster until it is stopped. */
@@ -92,6 +94,9 @@ export type ProgramDeps = {
 /** The commands that write in one commit. Another command may fail after its first step. */
 const oneCommit =
   /^(?:kv|queue (?:send|cancel|schedule)|db (?:create|drop)|token create|signing-key|issuer)/;
+
+/** These read a whole backup or change log, and may run in the container of a node with the smallest budget. */
+const readingAll = new Set(['backup restore', 'kv history', 'undo']);
 
 /** Runs one command. `args` excludes the program name. Never throws on user error. */
 export async function runProgram(args: readonly string[], deps: ProgramDeps): Promise<number> {
@@ -186,6 +191,9 @@ class ProgramRun {
         const isNode = command.parent === root && command.name() === 'start';
         if (!isNode && root.opts<RawGlobalOptions>().quiet !== true)
           warnOfSimilarVariables(this.#deps.io);
+      })
+      .hook('preAction', async (_, command) => {
+        if (readingAll.has(pathOf(command))) await this.#deps.limitMemory?.();
       })
       .on('beforeAllHelp', requireKnownCommand);
     const startNode = startCommand(async (given) => {

@@ -12,8 +12,8 @@ const momentForm = new RegExp(String.raw`^(?:${dayForm})?${clockForm}\s*(?:${zon
 
 type Fields = Readonly<Record<string, string | undefined>>;
 
-/** `doubt` says why the user may have meant another time. */
-export type Moment = { readonly time: number; readonly doubt?: string };
+/** `warning` says why the user may have meant another time. */
+export type Moment = { readonly time: number; readonly warning?: string };
 
 /**
  * Without a zone the time is local, and without a day it is the latest such moment up to `now`. Returns undefined if
@@ -65,7 +65,10 @@ function fromLocal(reading: number): Moment {
     (each) => each + localOffsetAt(each) === reading,
   );
   if (time === undefined)
-    return { time: before, doubt: 'is skipped by a change of the local clock' };
+    return { time: before, warning: 'is skipped by a change of the local clock' };
   if (second === undefined) return { time };
-  return { time, doubt: `occurs twice in local time, again at ${new Date(second).toISOString()}` };
+  return {
+    time,
+    warning: `occurs twice in local time, again at ${new Date(second).toISOString()}`,
+  };
 }

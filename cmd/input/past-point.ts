@@ -6,8 +6,7 @@ import type { Parsed } from './parsed.ts';
 import { parseTime } from './time.ts';
 
 const dateAlone = /^(?:19|20)\d\d[-/]?\d\d[-/]?\d\d$/;
-const forms =
-  'a versionstamp, or a time such as 14:03, "yesterday 2pm", "10m ago" or 2030-01-31T14:03:00Z';
+const times = 'a time such as 14:03, "yesterday 2pm", "10m ago" or 2030-01-31T14:03:00Z';
 
 export type PastPoint =
   /** `index` and `order` are the two numbers in `bytes`. */
@@ -37,20 +36,32 @@ export function parsePastPoint(
       return { problem: `"${text}" is not a versionstamp of a Kvorum cluster` };
     return { value: { kind: 'versionstamp', bytes: Buffer.from(text, 'hex'), index, order } };
   }
-  const moment = parseAnyTime(text, now);
-  if ('problem' in moment) return moment;
-  const { time, doubt } = moment.value;
-  // Beyond this, `Date` cannot print it.
-  if (Math.abs(time) > 8e15) return { problem: `"${text}" is not ${forms}` };
-  if (doubt !== undefined) {
-    warn?.(
-      `"${text}" ${doubt}; using ${new Date(time).toISOString()}. For another moment, give a time with a zone`,
-    );
-  }
-  return { value: { kind: 'time', time } };
+  const time = parsePastTime(text, now, warn, `a versionstamp, or ${times}`);
+  return 'problem' in time ? time : { value: { kind: 'time', time: time.value } };
 }
 
-function parseAnyTime(text: string, now: number): Parsed<Moment> {
+/** As `parsePastPoint`, for an option that takes no versionstamp. `forms` completes "is not". */
+export function parsePastTime(
+  given: string,
+  now: number,
+  warn?: (text: string) => void,
+  forms = times,
+): Parsed<number> {
+  const text = given.trim();
+  const moment = parseAnyTime(text, now, forms);
+  if ('problem' in moment) return moment;
+  const { time, warning } = moment.value;
+  // Beyond this, `Date` cannot print it.
+  if (Math.abs(time) > 8e15) return { problem: `"${text}" is not ${forms}` };
+  if (warning !== undefined) {
+    warn?.(
+      `"${text}" ${warning}; using ${new Date(time).toISOString()}. For another moment, give a time with a zone`,
+    );
+  }
+  return { value: time };
+}
+
+function parseAnyTime(text: string, now: number, forms: string): Parsed<Moment> {
   const [, ago] = /^(.+?)\s+ago$/i.exec(text) ?? [];
   if (ago !== undefined) {
     const duration = parseDuration(ago);
@@ -68,7 +79,7 @@ function parseAnyTime(text: string, now: number): Parsed<Moment> {
     const time = parsed.value;
     const differs = dateAlone.test(text) && localOffsetAt(time) !== 0;
     return {
-      value: differs ? { time, doubt: 'means midnight in UTC, not in local time' } : { time },
+      value: differs ? { time, warning: 'means midnight in UTC, not in local time' } : { time },
     };
   }
   const duration = parseDuration(text);

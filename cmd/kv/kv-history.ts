@@ -68,7 +68,7 @@ async function reading<Result>(
   const { clock, output } = context;
   const now = clock.wall();
   const parse = (name: string, text: string | undefined): Point | undefined => {
-    const warn = (doubt: string): void => output.note(`warning: ${name} ${doubt}`);
+    const warn = (warning: string): void => output.note(`warning: ${name} ${warning}`);
     return text === undefined ? undefined : valueOf(name, parsePastPoint(text, now, warn));
   };
   const [since, until] = [parse('--since', request.since), parse('--until', request.until)];

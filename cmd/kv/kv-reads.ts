@@ -116,7 +116,7 @@ function parseSince(
   { clock, io }: Context,
 ): { since?: Uint8Array; sinceMs?: number } {
   const now = clock.wall();
-  const warn = (doubt: string): void => io.writeError(`warning: --since ${doubt}\n`);
+  const warn = (warning: string): void => io.writeError(`warning: --since ${warning}\n`);
   const point = valueOf('--since', parsePastPoint(text, now, warn));
   if (point.kind === 'versionstamp') return { since: point.bytes };
   if (point.time <= now) return { sinceMs: point.time };

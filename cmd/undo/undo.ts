@@ -32,7 +32,7 @@ import { findStatus } from '../common/find-status.ts';
 import { ProgressLine } from '../common/progress-line.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { valueOf } from '../input/parsed.ts';
-import { parsePastPoint } from '../input/past-point.ts';
+import { parsePastTime } from '../input/past-point.ts';
 import { formatKey, parseKey, parsePrefix } from '../kv/key-syntax.ts';
 import { describeReport, examplesInLine } from './describe.ts';
 import { awaitBackup, findLogSince, type ShippedBackup } from './source.ts';
@@ -127,10 +127,8 @@ function readSelection(
 
   function readTime(flag: string, text: string): number {
     if (text.trim() === 'now') return Math.ceil(now);
-    const warn = (doubt: string): void => context.io.writeError(`warning: ${flag} ${doubt}\n`);
-    const goal = valueOf(flag, parsePastPoint(text, now, warn));
-    if (goal.kind === 'time') return goal.time;
-    throw new UsageError(`${flag} takes a time; kvorum kv history shows the time of each commit`);
+    const warn = (warning: string): void => context.io.writeError(`warning: ${flag} ${warning}\n`);
+    return valueOf(flag, parsePastTime(text, now, warn));
   }
 }
 

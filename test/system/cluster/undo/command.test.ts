@@ -70,7 +70,8 @@ test('without continuous backup, it refuses', async () => {
 
 test.each([
   [['--from', '1m', '--to', '2m', '--yes'], '--from must be before --to'],
-  [['--from', '00000000000000010000', '--to', 'now', '--yes'], '--from takes a time'],
+  [['--from', '00000000000000010000', '--to', 'now', '--yes'], 'is not a time such as'],
+  [['--from', 'then', '--to', 'now', '--yes'], '"then" is not a time such as'],
   [['--from', '1m', '--to', 'now'], 'pass --yes'],
   [['--key', 'a', '--from', '1m', '--to', 'now'], 'cannot be used with'],
 ])('%j is a usage error', async (args, message) => {
