@@ -6,6 +6,24 @@ import { shorten } from '../item.ts';
 
 type Field = { readonly name: string };
 
+/** Each would silently become a part of every key. An escape such as %20 gives the character itself. */
+const mistakes: readonly (readonly [pattern: RegExp, problem: string])[] = [
+  [/^\[.*\]$|^[^{/]*,\s*\{/s, 'must be written as a path such as users/{id}, not as a list'],
+  [/\\\{/, 'has a backslash before a field; write it as users/{id}, or write %5C to keep it'],
+  [
+    /(?:^|\/)[\s\p{Cf}]|[\s\p{Cf}](?:$|\/)/u,
+    'has a space at the start or end of a part; remove the space, or write %20 to keep it',
+  ],
+  [
+    /(?:^|\/)["'`“‘]|["'`”’](?:$|\/)/,
+    'has a quote at the start or end of a part; write it without quotes, as in users/{id}',
+  ],
+  [
+    /\$\{/,
+    'has a dollar sign before a field; write it as users/{id}, or write %24 to keep the sign',
+  ],
+];
+
 export class KeyTemplate {
   readonly fields: readonly string[];
   /** The constants and fields of each part. */
@@ -13,8 +31,12 @@ export class KeyTemplate {
 
   /** Throws `TransferError`. */
   constructor(text: string) {
+    // The name of a field may hold any character but a brace.
+    const outline = text.replaceAll(/\{[^{}]+\}/g, '{}');
     if (/[{}]/.test(text.replaceAll(/\{[^{}]+\}/g, '')))
       throw invalid(text, 'has a brace that encloses no name');
+    const [, problem] = mistakes.find(([pattern]) => pattern.test(outline)) ?? [];
+    if (problem !== undefined) throw invalid(text, problem);
     // A slash between braces belongs to the name.
     const segments = text.replace(/^\//, '').split(/\/(?![^{]*\})/);
     this.#parts = segments.map((segment) => {

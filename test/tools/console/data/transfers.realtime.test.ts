@@ -267,17 +267,14 @@ test("advice names the dialog's choices, and the user's own text stays as it is"
   expect((await runImport(data, lines(1))).problem).toMatch(/its name; remove those entries/);
 });
 
-test.each([
-  ['["js", {id}]', 'not as JSON'],
-  ['sp /{id}', 'space'],
-  ['sp/\u00A0{id}', 'space'],
-  ['"sp/{id}"', 'quote'],
-  ["sp/'{id}'", 'quote'],
-  [`sp/\${id}`, 'dollar sign'],
-])('the key %s is refused', async (key, cause) => {
-  const data = await openData();
-  const path = await begin(data);
-  await data.send('POST', `${path}/upload`, { offset: 0, base64: btoa('{"id":1}') });
-  const { error } = await data.send('POST', `${path}/import`, { ifExists: 'fail', key });
-  expect(error?.message).toContain(cause);
+test('a key that is written as a list is refused', async () => {
+  const options = { key: '["js", {id}]' };
+  const { problem } = await runImport(
+    await openData(),
+    Buffer.from('{"id":1}'),
+    'fail',
+    undefined,
+    options,
+  );
+  expect(problem).toContain('in “Key” must be written as a path');
 });

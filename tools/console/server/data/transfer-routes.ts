@@ -10,7 +10,6 @@ import type { Backend } from '../backend.ts';
 import { ApiError } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
 import { download } from './download.ts';
-import { readKeyTemplate } from './key-template.ts';
 import { pathOf, readPrefix } from './keys.ts';
 import { Transfer } from './transfer.ts';
 
@@ -68,7 +67,8 @@ export function transferRoutes(backend: Backend): Hono {
     .post('/:id/import', async (c) => {
       const { ifExists, resumes, versionstamps, ...text } = await readBody(c, importBody);
       transferOf(c).startImport(databaseOf(c), {
-        text: { ...text, key: readKeyTemplate(text.key) },
+        // A shell would remove the spaces around a template, but a form keeps them.
+        text: { ...text, key: text.key?.trim() || undefined },
         ifExists,
         versionstamps,
         restarts: !resumes,
