@@ -370,8 +370,11 @@ export class CatalogAccess implements AccessControl, CallGuard {
       this.#requireSame(credentials, asked, rights);
       at = this.#version;
     };
+    const { need, verdict } = asked;
     // Only an open port grants a call without a token.
-    const isAllowedAll = credentials.authorization === undefined || isAdmin(asked.verdict);
+    const isAllowedAll =
+      credentials.authorization === undefined ||
+      (verdict !== undefined && 'stored' in verdict && !this.#isConfined(verdict, need));
     const grant = {
       database,
       isReadOnly,
@@ -381,7 +384,7 @@ export class CatalogAccess implements AccessControl, CallGuard {
       isAdmin: isAllowedAll,
       recheck,
     };
-    seen.granted = { grant, at, need: asked.need, credentials };
+    seen.granted = { grant, at, need, credentials };
     return grant;
   }
 

@@ -136,10 +136,12 @@ export class IssuerService {
     const { catalog, findKeysProblem } = this.#deps;
     const issuers = catalog()
       .issuersOf(grant.database)
-      .map(async (issuer) => ({
-        keysProblem: (checkKeys === true ? await findKeysProblem?.(issuer) : undefined) ?? '',
-        ...toWireIssuer(issuer),
-      }));
+      .map(async (issuer) => {
+        const cause = checkKeys === true ? await findKeysProblem?.(issuer) : undefined;
+        // The cause may name an address inside the nodes' network, such as a proxy's.
+        const shown = grant.isAdmin === true ? cause : cause && 'An admin token shows the cause.';
+        return { keysProblem: shown ?? '', ...toWireIssuer(issuer) };
+      });
     return { issuers: await Promise.all(issuers) };
   }
 
@@ -162,7 +164,6 @@ export class IssuerService {
     };
   }
 
-  /** Returns true if an issuer of the database has rules, as far as this node knows. */
   async #discover(name: string): Promise<string> {
     const url = await this.#deps.discoverKeysUrl(name).catch((error: unknown) => {
       throw new InvalidRequestError(

@@ -118,8 +118,15 @@ describe('without an admin token, a gRPC call', () => {
     expect(access.admit(head('of-default'), 'admin')).toBeDefined();
     expect(access.mayAdminister(head('of-default'))).toBe(true);
     expect(() => access.admit(head('of-default', 'blog'), 'http')).toThrow(DatabaseNotFoundError);
+    const isAdmin = (token, need) => access.admit(head(token), need).isAdmin;
+    expect([
+      isAdmin('of-default', 'data'),
+      isAdmin('of-default', 'http'),
+      isAdmin('of-shop', 'data'),
+    ]).toEqual([true, false, false]);
     fixture.createToken(9, 'root', 'admin');
     expect(() => access.admit(head('of-default'), 'admin')).toThrow(PermissionDeniedError);
+    expect([isAdmin('of-default', 'data'), isAdmin('root', 'data')]).toEqual([false, true]);
   });
 });
 

@@ -40,8 +40,6 @@ export type Cluster = {
   /** Asks the one node at `endpoint`, which need not be among `endpoints`. */
   status(endpoint: string, timeoutMs: number): Promise<NodeStatus>;
   httpPort(endpoint: string, timeoutMs: number): Promise<number>;
-  /** A client without the token, as a command on this machine is. The caller closes it. */
-  openWithoutToken(database: string | undefined): KvorumClient;
   /** The absolute path of a private CA's certificate. */
   readonly caFile: string | undefined;
   /** The CAs that replace the default ones, in PEM. */
@@ -114,10 +112,6 @@ export function connectToCluster(options: ClusterOptions, clock: Clock): Backend
       listGroups: async (group) => await cluster.listGroupsAt(group),
       status,
       httpPort: async (endpoint, timeoutMs) => await cluster.httpPort(endpoint, timeoutMs),
-      openWithoutToken: (given) => {
-        const database = given === undefined ? defaultDatabase : requireDatabaseName(given);
-        return new ClusterClient({ ...options, token: undefined, database }, deps);
-      },
       caFile: options.caFile,
       ca: options.tls?.ca,
       backups,

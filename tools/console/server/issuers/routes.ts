@@ -49,7 +49,7 @@ export function issuerRoutes(backend: Backend): Hono {
       return c.json((await clientOf(c).listIssuers({ checkKeys })).map(describeIssuer));
     })
     .get('/rights', async (c) =>
-      c.json<IssuerRights>({ mayFetchKeys: (await findRole(backend.cluster())) !== 'confined' }),
+      c.json<IssuerRights>({ mayFetchKeys: await mayAdminister(backend.cluster()) }),
     )
     .post('/', async (c) => {
       const { createdMs, ...body } = await readBody(c, setBody);
@@ -66,15 +66,7 @@ export function issuerRoutes(backend: Backend): Hono {
         (each) => each?.length,
       );
       const rules = hasRules ? { require, refuse } : { require: undefined, refuse: undefined };
-      const cluster = backend.cluster();
-      // The nodes of `kvorum up` take a URL of keys from any program on their machine, but not with their own token.
-      const local =
-        body.keys === '' && (await findRole(cluster).catch(() => undefined)) === 'local'
-          ? cluster.openWithoutToken(c.req.query('db'))
-          : undefined;
-      await (local ? new SigningKeyClient(local) : client)
-        .setIssuer({ ...body, read, write, ...rules, keepKeys: true })
-        .finally(() => local?.close());
+      await client.setIssuer({ ...body, read, write, ...rules, keepKeys: true });
       return c.json({});
     })
     .delete('/', async (c) => {
@@ -84,12 +76,12 @@ export function issuerRoutes(backend: Backend): Hono {
     });
 }
 
-/** `local`: the console may administer the cluster, but only because the cluster has no admin token. */
-async function findRole({ catalog }: Cluster): Promise<'admin' | 'local' | 'confined'> {
+async function mayAdminister({ catalog }: Cluster): Promise<boolean> {
   try {
-    return (await catalog.tokens({ database: '', limit: 1 })).length > 0 ? 'admin' : 'local';
+    await catalog.tokens({ database: '', limit: 1 });
+    return true;
   } catch (error) {
-    if (hasCode(error, 'PERMISSION_DENIED')) return 'confined';
+    if (hasCode(error, 'PERMISSION_DENIED')) return false;
     throw error;
   }
 }
