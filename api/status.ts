@@ -147,6 +147,7 @@ export type NodeDetails = With<
     runtimeVersion?: string;
     overload?: wire.Overload | undefined;
     fullThread?: wire.FullThread | undefined;
+    rateRefusals?: readonly wire.RateRefusals[];
   },
   'reads' | 'writes'
 >;

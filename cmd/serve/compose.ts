@@ -44,7 +44,7 @@ import { peerConnectionsWithin, readDescriptorLimit } from './descriptor-limit.t
 import { findBootstrapBan, requireVolume, storeBootstrapMarker } from './bootstrap-marker.ts';
 import { readMounts } from './mounts.ts';
 import { findExpiries } from './certificates.ts';
-import { nameOfDatabase, startMonitoring } from './monitoring.ts';
+import { listRateRefusals, nameOfDatabase, startMonitoring } from './monitoring.ts';
 import type { MonitoringDeps } from './monitoring.ts';
 import { startAccess } from './node-access.ts';
 import type { NodeAccess } from './node-access.ts';
@@ -338,6 +338,7 @@ async function openClientPorts(
         runtimeVersion: process.versions.node,
         overload: access.mayAdminister(head) ? load.overload : undefined,
         fullThread: access.mayAdminister(head) ? thread.full : undefined,
+        rateRefusals: access.mayAdminister(head) ? listRateRefusals(parts) : [],
       }),
       audit,
       admin,

@@ -1,5 +1,5 @@
 /** Connects a running node to its metrics, and to the log of slow requests. */
-import type { CertificateExpiry, NodeWarning } from '../../api/index.ts';
+import type { CertificateExpiry, NodeDetails, NodeWarning } from '../../api/index.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { collectMetrics, loadPrometheusFormat } from '../../node/metrics/index.ts';
@@ -17,6 +17,8 @@ import { droppedLogLines } from './logging.ts';
 import { watchMetricsToken } from './node-credentials.ts';
 import type { RenewedCredentials } from './node-credentials.ts';
 import { logSlowRequests } from './slow-requests.ts';
+
+const rateRefusalsMax = 100;
 
 export type MonitoringDeps = {
   readonly parts: NodeParts;
@@ -112,6 +114,17 @@ function sampleGroup({ groups }: NodeParts): GroupSample {
 
 export function nameOfDatabase({ stores }: NodeParts, database: number): string | undefined {
   return database === 0 ? defaultDatabaseName : stores.stateMachine.catalog.find(database)?.name;
+}
+
+/** For a status, which must stay small however many databases there are. */
+export function listRateRefusals(parts: NodeParts): NonNullable<NodeDetails['rateRefusals']> {
+  return [...new Set(parts.gateway.refusedDatabases)]
+    .flatMap((number) => {
+      const database = nameOfDatabase(parts, number);
+      return database === undefined ? [] : { database, count: parts.gateway.refusedCount(number) };
+    })
+    .toSorted((left, right) => right.count - left.count)
+    .slice(0, rateRefusalsMax);
 }
 
 function sampleDatabase(

@@ -37,8 +37,8 @@ export const pages: readonly Page[] = [
     label: 'Signing keys',
     icon: 'key',
     component: SigningKeysPage,
-    needs: 'catalog',
+    needs: 'users',
   },
-  { path: '/issuers', label: 'Issuers', icon: 'user', component: IssuersPage, needs: 'catalog' },
+  { path: '/issuers', label: 'Issuers', icon: 'user', component: IssuersPage, needs: 'users' },
   { path: '/backups', label: 'Backups', icon: 'backup', component: BackupsPage, needs: 'backups' },
 ];

@@ -296,6 +296,27 @@ test('saving one limit keeps another that was set meanwhile', async () => {
   await page.getByRole('dialog').getByText('less than one byte').waitFor();
 });
 
+test("a database's row counts the requests over its limit", async () => {
+  const { backend, page } = await open('/databases');
+  const { catalog } = backend.cluster();
+  const id = randomUUID();
+  await catalog.createDatabase({ name: 'flooded', id });
+  await catalog.setQuota(id, { writesPerSecond: 1 });
+  const row = page.getByRole('row', { name: /flooded.*limit 1\/s/ });
+  expect(await row.textContent()).not.toContain('refused');
+  await using kv = await openKv({ endpoints, database: 'flooded', timeoutMs: 1000 });
+  await Promise.allSettled(
+    Array.from({ length: 20 }, (_, at) =>
+      kv
+        .atomic()
+        .check({ key: [at], versionstamp: null })
+        .set([at], at)
+        .commit(),
+    ),
+  );
+  await row.getByText(/^\d+ refused$/).waitFor();
+});
+
 test('shows usage, limits a database, and creates a token for one prefix', async () => {
   const { backend, page, press, fill } = await open('/databases');
   await backend.cluster().catalog.createDatabase({ name: 'blog', id: randomUUID() });
@@ -385,7 +406,15 @@ test('a read-only token changes nothing, although the cluster has no admin token
   const page = await browser.open((await serveConsole(connect(token))).link('/backups'));
   await page.getByText('This page needs an admin token').waitFor();
   const pages = page.getByRole('navigation', { name: 'Pages' }).getByRole('link');
-  expect(await pages.allInnerTexts()).toEqual(['Data', 'Indexes', 'Queues']);
+  expect(await pages.allInnerTexts()).toEqual([
+    'Data',
+    'Indexes',
+    'Queues',
+    'Signing keys',
+    'Issuers',
+  ]);
+  await pages.getByText('Issuers').click();
+  await page.getByText('trusts no issuer').waitFor();
 });
 
 test('only an admin token sees backups and tokens, and the last one stays', async () => {

@@ -151,6 +151,15 @@ test('warns of a failing provider, saves meanwhile, and keeps the card when a re
   const { page, press, field, save } = await open('/issuers');
   const card = page.getByRole('region', { name: origin });
   await card.getByText(/cannot fetch the provider’s keys.*503/).waitFor();
+  const { stdout: token } = await kvorum('token', 'create', '--output=raw');
+  const own = connectToCluster(
+    { endpoints: [cluster.node('n1').endpoint], token: token.trim(), timeoutMs: 20_000 },
+    new SystemClock(),
+  );
+  onTestFinished(() => own.close());
+  const confined = await browser.open((await serveConsole(own)).link('/issuers'));
+  await confined.getByText(/will be refused\. An admin token shows the cause/).waitFor();
+  await confined.close();
   await press(`Edit ${origin}`);
   await field('Require').fill('aal=aal2');
   await field('May write').fill('/');

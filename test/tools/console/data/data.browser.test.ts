@@ -216,6 +216,33 @@ test('Back asks before it discards a draft', async () => {
   expect(await page.evaluate('location.pathname')).toBe('/queues');
 });
 
+test('the editor does not call a change unsaved while its outcome is unknown', async () => {
+  const { page, button, dialog } = await open('/data', async () => {});
+  await button('New entry').click();
+  await dialog.getByLabel('Key').fill('k');
+  await dialog.getByLabel('Value').fill('1');
+  const request = Promise.withResolvers();
+  await page.route('**/api/data/entry', request.resolve);
+  const questions = [];
+  page.on('dialog', (question) => {
+    questions.push(question.message());
+    void question.dismiss();
+  });
+  await button('Save').click();
+  const route = await request.promise;
+  await button('Cancel').click();
+  await route.fulfill({
+    status: 503,
+    json: { error: { code: 'OUTCOME_UNKNOWN', message: 'no response' } },
+  });
+  await dialog.getByText('no response').waitFor();
+  await button('Cancel').click();
+  expect(questions).toEqual([
+    expect.stringContaining('request goes on'),
+    expect.stringContaining('may or may not'),
+  ]);
+});
+
 test('sorts, filters and selects by keyboard, and edits a row that an index found', async () => {
   const { store, page, button, dialog } = await open('/data?prefix=users', async (each) => {
     await each.fill('users', [{ age: 50 }, { age: 20n }, { name: '<b>' }, { age: 30 }, { age: 9 }]);

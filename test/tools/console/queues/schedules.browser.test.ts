@@ -30,6 +30,29 @@ test('a schedule is corrected, created and deleted on the Queues page', async ()
   await page.getByText('Nothing is scheduled').waitFor();
 });
 
+test('Create replaces no schedule that the page could not list', async () => {
+  const backend = await openMemoryBackend();
+  const { queues } = backend.database(undefined);
+  const page = await browser.open((await serveConsole(backend)).link('/queues'));
+  await page.getByRole('button', { name: 'New schedule' }).click();
+  await page.route(
+    '**/api/schedules',
+    async (route) => await (route.request().method() === 'GET' ? route.abort() : route.continue()),
+  );
+  await queues.setSchedule({
+    name: 'report',
+    cron: '@yearly',
+    payload: Uint8Array.of(0xff, 0x0f, 0x30),
+  });
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Name').fill('report');
+  await dialog.getByLabel('Cron expression').fill('@daily');
+  await dialog.getByLabel('Value').fill('1');
+  await dialog.getByRole('button', { name: 'Create' }).click();
+  await dialog.getByText('a schedule of that name exists').waitFor();
+  expect(await queues.schedules()).toMatchObject([{ cron: '@yearly' }]);
+});
+
 test('a schedule is run now, refuses an overlap, and shows its runs', async () => {
   const backend = await openMemoryBackend();
   const { queues } = backend.database(undefined);

@@ -45,7 +45,7 @@ test('a session describes the target, and never holds the token', async () => {
     version: '1.2.3',
     target: { kind: 'cluster', endpoints: ['127.0.0.1:1'] },
     database: null,
-    capabilities: { cluster: true, catalog: true, backups: true, controls: false },
+    capabilities: { cluster: true, catalog: true, users: true, backups: true, controls: false },
   });
   expect(await (await login(testSecret)).text()).not.toContain(token);
 });
@@ -53,7 +53,7 @@ test('a session describes the target, and never holds the token', async () => {
 test('an embedded directory has no cluster routes, and says so', async () => {
   const { request } = await openTestConsole();
   expect(await (await request('GET', '/api/session')).json()).toMatchObject({
-    capabilities: { cluster: false, catalog: false, backups: false, controls: false },
+    capabilities: { cluster: false, catalog: false, users: false, backups: false, controls: false },
   });
   for (const path of ['/api/cluster', '/api/cluster/live']) {
     expect(await failureOf(request('GET', path))).toBe('404 NOT_APPLICABLE');

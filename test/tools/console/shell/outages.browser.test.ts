@@ -42,8 +42,7 @@ async function look(page: Page): Promise<Look> {
       nones: texts('.state-title:not([role=alert] *)').filter((text) => text !== 'Cannot examine'),
       greens: texts('.tone-ok'),
       isLoading: all('h1').length === 0 || all('.state-loading').length > 0,
-      admitsFailure: all('[role=alert]').length + all('.page-header .tone-danger').length > 0 ||
-        texts('.badge').includes('Not live'),
+      admitsFailure: all('[role=alert]').length + all('.page-header .tone-danger').length > 0,
     })
   }`);
 }

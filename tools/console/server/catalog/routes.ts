@@ -6,7 +6,7 @@ import { resultAllowanceOf } from '../../../../api/model/index.ts';
 import type { CatalogClient, TokenEntry } from '../../../../client/core/index.ts';
 import { bestInformed, explainPlan } from '../../../doctor/index.ts';
 import { viewAllGroups } from '../all-groups.ts';
-import type { Backend } from '../backend.ts';
+import type { Backend, Cluster } from '../backend.ts';
 import { describePart, partsOf, pathOf, readPrefix } from '../data/keys.ts';
 import { ApiError } from '../errors.ts';
 import { readBody, readQuery } from '../input.ts';
@@ -64,7 +64,13 @@ export function catalogRoutes(backend: Backend): Hono {
     .get('/databases', async (c) => {
       const listing = { limit: pageRows + 1, withUsage: true, withTokenCounts: true };
       const databases = await catalog().databases({ ...listing, ...readQuery(c, pageQuery) });
-      return c.json(pageOf(databases.map(withAllowance), ({ name }) => name));
+      const refused = databases.some(hasRateLimit)
+        ? await countRefusals(backend.cluster())
+        : undefined;
+      const rows = databases.map((each) =>
+        withAllowance({ refusedCount: refused?.get(each.name), ...each }),
+      );
+      return c.json(pageOf(rows, ({ name }) => name));
     })
     .get('/tokens', async (c) => {
       const [tokens, admins] = await Promise.all([
@@ -107,6 +113,21 @@ export function catalogRoutes(backend: Backend): Hono {
       await revokeToken(catalog(), (await readBody(c, idBody)).id);
       return c.json({});
     });
+}
+
+function hasRateLimit({ quota }: DatabaseInfo): boolean {
+  return quota !== undefined && quota.readsPerSecond + quota.writesPerSecond > 0;
+}
+
+/** Each node counts its own refusals. */
+async function countRefusals(cluster: Cluster): Promise<ReadonlyMap<string, number>> {
+  const { view, groups } = await viewAllGroups(cluster);
+  const views = groups.length > 0 ? groups.map((group) => group.view) : [view];
+  const counts = new Map<string, number>();
+  for (const { status } of views.flatMap(({ members }) => members))
+    for (const { database, count } of status?.details?.rateRefusals ?? [])
+      counts.set(database, (counts.get(database) ?? 0) + count);
+  return counts;
 }
 
 function describeToken({ scope, ...token }: TokenEntry): TokenInfo {

@@ -37,6 +37,8 @@ export type DatabaseInfo = {
   /** These two are only in a page. */
   readonly tokenCount?: number;
   readonly issuerCount?: number;
+  /** The requests over its limits on rate, on the nodes that respond, since each started. Absent if they know of none. */
+  readonly refusedCount?: number | undefined;
   /** The bytes for the backend's stored results, and again for the users'. Absent without a limit on size. */
   readonly resultAllowance?: number | undefined;
 };

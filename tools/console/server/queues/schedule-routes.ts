@@ -6,6 +6,7 @@ import { decodeRun, describeOutcome, describeWait, noRunTexts } from '../../../.
 import type { ScheduleRun } from '../../../../api/model/index.ts';
 import type { QueueCalls } from '../../../../client/core/index.ts';
 import type { Backend } from '../backend.ts';
+import { ApiError } from '../errors.ts';
 import { readBody } from '../input.ts';
 import { describePayload, readPayload } from './routes.ts';
 import type { Run, RunResult, Schedule } from './types.ts';
@@ -18,6 +19,7 @@ const setBody = v.object({
   topic: trimmed,
   text: v.string(),
   skipIfQueued: v.boolean(),
+  replaces: v.optional(v.boolean(), false),
 });
 const nameBody = v.object({ name: v.string() });
 
@@ -55,8 +57,16 @@ export function scheduleRoutes(backend: Backend): Hono {
       return c.json(schedules);
     })
     .post('/', async (c) => {
-      const { text, ...schedule } = await readBody(c, setBody);
-      await queuesOf(c).setSchedule({ ...schedule, payload: readPayload(text) });
+      const { text, replaces, ...schedule } = await readBody(c, setBody);
+      const queues = queuesOf(c);
+      // The page's list may be old, or may have failed to load.
+      if (!replaces && (await queues.schedules()).some(({ name }) => name === schedule.name))
+        throw new ApiError(
+          409,
+          'ALREADY_EXISTS',
+          'a schedule of that name exists; nothing was changed',
+        );
+      await queues.setSchedule({ ...schedule, payload: readPayload(text) });
       return c.json({});
     })
     .post('/run', async (c) => {

@@ -7,7 +7,7 @@
  *   POST   /api/queues/delete                Deletion -> Changed
  *   POST   /api/queues/dead-letters          DeadLetterChange -> Changed
  *   GET    /api/schedules                    -> Schedule[]
- *   POST   /api/schedules                    ScheduleRequest
+ *   POST   /api/schedules                    ScheduleRequest, with `replaces` if the name may be taken
  *   POST   /api/schedules/run                { name } -> RunResult
  *   POST   /api/schedules/delete             { name }
  */

@@ -84,6 +84,7 @@ function describeConsole(backend: Backend, version: string, isLimited: boolean):
     capabilities: {
       cluster: mayAdminister,
       catalog: mayAdminister,
+      users: target.kind === 'cluster',
       backups: mayAdminister,
       controls: controls !== undefined,
     },

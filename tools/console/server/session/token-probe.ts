@@ -6,8 +6,8 @@ const timeoutMs = 1500;
 
 /** Returns a function that says false while no node has told. Only its first call waits for the nodes. */
 export function probeToken(cluster: Pick<Cluster, 'endpoints' | 'status'>): () => Promise<boolean> {
-  /** The rights of a token never change. */
-  let isLimited: boolean | undefined;
+  /** A token never gains rights, but that of `kvorum up` loses some when the first admin token is created. */
+  let isLimited = false;
   let first: Promise<void> | undefined;
   let isAsking = false;
   const isRefusedAt = async (endpoint: string): Promise<boolean> => {
@@ -21,15 +21,15 @@ export function probeToken(cluster: Pick<Cluster, 'endpoints' | 'status'>): () =
   };
   const ask = async (): Promise<void> => {
     isAsking = true;
-    isLimited = await Promise.any(cluster.endpoints.map(isRefusedAt)).catch(() => undefined);
+    isLimited = await Promise.any(cluster.endpoints.map(isRefusedAt)).catch(() => false);
     isAsking = false;
   };
   return async () => {
-    if (isLimited === undefined && !isAsking) {
+    if (!isLimited && !isAsking) {
       const asking = ask();
       first ??= asking;
     }
     await first;
-    return isLimited === true;
+    return isLimited;
   };
 }

@@ -29,8 +29,10 @@ export type Target =
 /** What the target offers to the token. Until a node has responded, the token counts as an admin's. */
 export type Capabilities = {
   readonly cluster: boolean;
-  /** Databases, tokens and signing keys. */
+  /** Databases and tokens. */
   readonly catalog: boolean;
+  /** Signing keys and issuers, which the token of a database manages too. */
+  readonly users: boolean;
   readonly backups: boolean;
   /** The load and the faults of `kvorum up`. */
   readonly controls: boolean;

@@ -14,5 +14,5 @@ export function useSession(): SessionInfo {
 export function useDatabaseLabel(db: string | undefined): string {
   const { database, target, capabilities } = useSession();
   const isTokensOwn = target.kind === 'cluster' && !capabilities.catalog;
-  return db ?? database ?? (isTokensOwn ? 'that of the token' : 'default');
+  return db ?? database ?? (isTokensOwn ? 'that of the console’s token' : 'default');
 }

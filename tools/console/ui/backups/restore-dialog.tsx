@@ -6,7 +6,7 @@ import type { Backups, FullBackup, RestoreRequest } from '../../server/backups/t
 import { api, hasData, useReading } from '../api/index.ts';
 import { nameHint } from '../catalog/database-dialogs.tsx';
 import { useNames } from '../catalog/use-catalog.ts';
-import { Button, Dialog, formatDateTime, Show, TextField } from '../components/index.ts';
+import { Button, Dialog, formatDateTime, lossOf, Show, TextField } from '../components/index.ts';
 import { RestoreNotice } from './restore-notice.tsx';
 
 const pollMs = 500;
@@ -59,7 +59,7 @@ export function RestoreDialog({ start: { clusterId, group, full }, onClose }: Pr
   return (
     <Dialog
       title="Restore a database"
-      loss={isFilled && !isRunning ? 'What you have entered is not saved.' : undefined}
+      loss={isRunning ? undefined : lossOf(start, isFilled)}
       error={start.error}
       outcome={
         start.isSuccess && (

@@ -5,7 +5,15 @@ import { Link } from 'wouter';
 import type { DatabaseInfo, TokenInfo, TokenPage } from '../../server/catalog/types.ts';
 import type { Page } from '../../server/types.ts';
 import { hasData, withQuery } from '../api/index.ts';
-import { Badge, Button, Card, EmptyState, formatDateTime, Show } from '../components/index.ts';
+import {
+  Badge,
+  Button,
+  Card,
+  DateTime,
+  EmptyState,
+  formatDateTime,
+  Show,
+} from '../components/index.ts';
 import {
   formatBytes,
   formatCount,
@@ -89,7 +97,7 @@ const groupColumn: Column<DatabaseInfo> = {
 
 const createdColumn: Column<{ createdMs: number }> = {
   header: 'Created',
-  render: ({ createdMs }) => (createdMs === 0 ? '–' : formatDateTime(createdMs)),
+  render: ({ createdMs }) => (createdMs === 0 ? '–' : <DateTime atMs={createdMs} />),
 };
 
 function countColumn(
@@ -145,7 +153,7 @@ function TokenCount({ name, tokenCount = 0, issuerCount }: DatabaseInfo): ReactN
 }
 
 function Name({
-  database: { name, id },
+  database: { name, id, refusedCount },
   url,
 }: {
   database: DatabaseInfo;
@@ -155,7 +163,12 @@ function Name({
     <>
       <Link href={withQuery('/data', { db: name })} title={`Id ${id}`}>
         {name}
-      </Link>
+      </Link>{' '}
+      {refusedCount !== undefined && (
+        <span title="Requests over a limit on rate, since the nodes that respond have started">
+          <Badge tone="warning">{formatCount(refusedCount)} refused</Badge>
+        </span>
+      )}
       <div className="database-url truncate" title={url}>
         {url ?? '…'}
       </div>
@@ -299,7 +312,7 @@ function Tokens({ reading, paging, onTask }: Props & Listed<TokenPage>): ReactNo
     createdColumn,
     {
       header: 'Expires',
-      render: ({ expiresMs }) => (expiresMs === 0 ? '–' : formatDateTime(expiresMs)),
+      render: ({ expiresMs }) => (expiresMs === 0 ? '–' : <DateTime atMs={expiresMs} />),
     },
     {
       header: 'Actions',

@@ -10,6 +10,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { UseMutationResult } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { ReactNode } from 'react';
+import { ApiError } from '../api/client.ts';
 import { Button } from './button.tsx';
 import { CloseButton, Dialog } from './dialog.tsx';
 import type { DialogProps } from './dialog.tsx';
@@ -20,7 +21,16 @@ type Common = Pick<DialogProps, 'title' | 'db' | 'wide' | 'outcome' | 'onClose' 
   action: string;
 };
 
-const unanswered = 'The request goes on, and you will not see its result.';
+type Request = { readonly isPending: boolean; readonly error: Error | null };
+
+/** The `loss` of a dialog with one request. "Not saved" would be a claim about a request that has no known outcome. */
+export function lossOf({ isPending, error }: Request, isEdited: boolean): string | undefined {
+  if (isPending) return 'The request goes on, and you will not see its result.';
+  if (!isEdited) return undefined;
+  return error instanceof ApiError && error.code === 'OUTCOME_UNKNOWN'
+    ? 'What you have entered may or may not be saved.'
+    : 'What you have entered is not saved.';
+}
 
 type FormProps<Result> = Common & {
   submit: UseMutationResult<Result, Error, void>;
@@ -36,7 +46,7 @@ export function FormDialog<Result>(props: FormProps<Result>): ReactNode {
   return (
     <Dialog
       {...dialog}
-      loss={isPending ? unanswered : isEdited ? 'What you have entered is not saved.' : undefined}
+      loss={lossOf(submit, isEdited)}
       error={hidesError ? null : submit.error}
       isBusy={isPending}
       onEdit={() => setIsEdited(true)}
@@ -73,7 +83,7 @@ export function ConfirmDialog(props: ConfirmProps): ReactNode {
   return (
     <Dialog
       {...dialog}
-      loss={isPending ? unanswered : undefined}
+      loss={lossOf(confirm, false)}
       error={confirm.error}
       isBusy={isPending}
       onSubmit={async () =>

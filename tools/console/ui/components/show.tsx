@@ -24,7 +24,7 @@ export function Show<Data>({ reading, children }: Props<Data>): ReactNode {
     return <ErrorState error={reading.error} onRetry={reading.refresh} />;
   return (
     <IsOldContext value={isWithinOld || reading.state === 'old'}>
-      {reading.state === 'old' && <OldNotice {...reading} />}
+      {reading.state === 'old' && !isWithinOld && <OldNotice {...reading} />}
       {children(reading.data)}
     </IsOldContext>
   );

@@ -7,7 +7,7 @@ import { useRef, useState } from 'react';
 import type { ReactNode } from 'react';
 import type { Entry, ExpiryChange, Saved, SaveRequest } from '../../server/data/types.ts';
 import { api, ApiError, hasData, withQuery } from '../api/index.ts';
-import { Button, CloseButton, Dialog, Field, Notice, toast } from '../components/index.ts';
+import { Button, CloseButton, Dialog, Field, lossOf, Notice, toast } from '../components/index.ts';
 import { ExpiryField } from './expiry-field.tsx';
 import { goTo, keySyntax } from './go-to.tsx';
 import { useKeyDown } from './key-down.ts';
@@ -96,7 +96,7 @@ export function Editor({ start, onClose }: { start: EditorStart; onClose: () => 
         title={base === null ? 'New entry' : 'Edit entry'}
         wide
         db={db}
-        loss={isDirty ? 'Your changes are not saved.' : undefined}
+        loss={lossOf(save, isDirty)}
         isBusy={save.isPending}
         outcome={
           <>

@@ -1,6 +1,6 @@
 /** The page's reads. Those of entries share the key `['data', db]`, so that one call refreshes them. */
 import { keepPreviousData, skipToken, useQueryClient } from '@tanstack/react-query';
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { Access, CountStep, EntryView, FolderPage } from '../../server/data/types.ts';
 import { api, hasData, useEventStream, useReading, withQuery } from '../api/index.ts';
 import type { Reading } from '../api/index.ts';
@@ -65,11 +65,17 @@ export function useLiveUpdates({ db, prefix }: View): ReturnType<typeof useEvent
       waiting.current -= handled;
     }
   };
-  const { status } = useEventStream(withQuery('/data/changes', { db, prefix }), () => {
+  const readAgain = (): void => {
     waiting.current += 1;
     if (waiting.current === 1) void drain();
-  });
-  return status;
+  };
+  const stream = useEventStream(withQuery('/data/changes', { db, prefix }), readAgain);
+  // Without this read, the rows would still count as current in an outage.
+  const onFailure = useEffectEvent(readAgain);
+  useEffect(() => {
+    if (stream.error !== undefined) onFailure();
+  }, [stream.error]);
+  return stream.status;
 }
 
 export type Count = { readonly count?: number; readonly isDone: boolean; readonly error?: Error };

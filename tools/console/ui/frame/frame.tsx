@@ -129,7 +129,7 @@ function MissingPage({ page }: { page: Page | undefined }): ReactNode {
       <div className="card">
         {page && !isEmbedded ? (
           <EmptyState icon="lock" title="This page needs an admin token" action={home}>
-            The console has the token of one database, which opens its data, indexes and queues.
+            The console has the token of one database, which opens only that database.
           </EmptyState>
         ) : page ? (
           <EmptyState icon={page.icon} title="This page needs a cluster" action={home}>

@@ -109,12 +109,16 @@ export function QueueMessages({ db, topic, counts, isReadOnly }: Props): ReactNo
             </>
           }
         >
-          <Table
-            label="Undelivered messages"
-            columns={deadColumns}
-            rows={dead}
-            rowKey={({ number }) => String(number)}
-          />
+          <Show reading={messages}>
+            {({ deadLetters }) => (
+              <Table
+                label="Undelivered messages"
+                columns={deadColumns}
+                rows={deadLetters}
+                rowKey={({ number }) => String(number)}
+              />
+            )}
+          </Show>
         </Card>
       )}
       <Card

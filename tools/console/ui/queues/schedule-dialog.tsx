@@ -24,15 +24,16 @@ export function ScheduleDialog({ db, onClose }: Props): ReactNode {
   const [form, setForm] = useState(blank);
   const change = (field: keyof ScheduleRequest) => (value: string | boolean) =>
     setForm((old) => ({ ...old, [field]: value }));
+  const isTaken = hasData(existing) && existing.data.some(({ name }) => name === form.name.trim());
   const save = useMutation({
-    mutationFn: async () => await api.post(withQuery('/schedules', { db }), form),
+    mutationFn: async () =>
+      await api.post(withQuery('/schedules', { db }), { ...form, replaces: isTaken }),
     onSuccess: () => {
       toast('Schedule saved');
       onClose();
     },
     onSettled: existing.refresh,
   });
-  const isTaken = hasData(existing) && existing.data.some(({ name }) => name === form.name.trim());
   return (
     <FormDialog
       title="New schedule"

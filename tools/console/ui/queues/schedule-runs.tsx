@@ -4,14 +4,7 @@ import type { ReactNode } from 'react';
 import type { Run, RunResult, Schedule } from '../../server/queues/types.ts';
 import { api, withQuery } from '../api/index.ts';
 import { Badge, Button, ConfirmDialog, Dialog, EmptyState } from '../components/index.ts';
-import {
-  formatDateTime,
-  formatDuration,
-  RelativeTime,
-  Show,
-  Table,
-  toast,
-} from '../components/index.ts';
+import { DateTime, formatDuration, RelativeTime, Show, Table, toast } from '../components/index.ts';
 import type { Column, Tone } from '../components/index.ts';
 import type { Db } from '../data/view.ts';
 import { useSchedules } from './use-schedules.ts';
@@ -25,7 +18,7 @@ const tones: Readonly<Record<Run['outcome'], Tone>> = {
 };
 
 const columns: Column<Run>[] = [
-  { header: 'Tick', render: ({ tickMs }) => formatDateTime(tickMs) },
+  { header: 'Tick', render: ({ tickMs }) => <DateTime atMs={tickMs} /> },
   {
     header: 'Started',
     numeric: true,

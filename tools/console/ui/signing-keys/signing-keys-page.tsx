@@ -4,7 +4,7 @@ import { Link } from 'wouter';
 import { navigate } from 'wouter/use-browser-location';
 import type { SigningKey } from '../../server/signing-keys/types.ts';
 import { api, hasData, useReading, withQuery } from '../api/index.ts';
-import { Button, Card, EmptyState, formatDateTime, Show } from '../components/index.ts';
+import { Button, Card, EmptyState, DateTime, Show } from '../components/index.ts';
 import { Notice, PageHeader, plural, Table, useOpenDialog } from '../components/index.ts';
 import type { Column } from '../components/index.ts';
 import { DatabaseSelect } from '../data/database-select.tsx';
@@ -42,7 +42,7 @@ export function SigningKeysPage(): ReactNode {
     },
     { header: 'Algorithm', render: ({ algorithm }) => algorithm },
     { header: 'Label', render: ({ label }) => (label === '' ? '–' : <Visible text={label} />) },
-    { header: 'Created', render: ({ createdMs }) => formatDateTime(createdMs) },
+    { header: 'Created', render: ({ createdMs }) => <DateTime atMs={createdMs} /> },
     {
       header: 'Actions',
       hideHeader: true,

@@ -59,6 +59,7 @@ export function UndoDialog(props: Props): ReactNode {
       wide
       title={isPreview ? 'Preview of the undo' : 'Undo'}
       db={undo?.db ?? undefined}
+      loss={isPreview && undo.state !== 'failed' ? 'The preview is discarded.' : undefined}
       error={error}
       outcome={undo && <Outcome undo={undo} />}
       footer={footer}
