@@ -184,6 +184,17 @@ test.skipIf(lacksNamespaces || lacksCompose)(
     expect(status).not.toContain('WARNING');
     const environment = { ...client.environment, KVORUM_TOKEN_FILE: '' };
     expect(await run({ ...client, environment })).toMatchObject({ code: 5 });
+
+    const shop = { source: createDirectory('shop', 1234), target: '/shop' };
+    const asOwner = { ...client, user: '1234:1234', mounts: [...client.mounts, shop] };
+    outputOf(
+      await run({ ...asOwner, command: [...image.entrypoint, 'connect', '/shop', '--db=shop'] }),
+    );
+    const write = `import '/shop/kvorum.js'; const kv = await Deno.openKv(); console.log((await kv.set(['a'], 1)).ok); kv.close()`;
+    const command = ['node', '--env-file=/shop/.env', '--input-type=module', '-e', write];
+    expect(
+      outputOf(await run({ ...asOwner, mounts: [shop], environment: image.environment, command })),
+    ).toBe('true\n');
   },
 );
 
