@@ -26,6 +26,7 @@ import { Writer } from './endurance/writer.ts';
 
 type Options = {
   readonly minutes: number;
+  readonly pause: number;
   readonly seed: number;
   readonly build?: string;
   readonly basePort: number;
@@ -33,15 +34,18 @@ type Options = {
 
 export const command = new Command()
   .option('--minutes <n>', 'length of the churn', positiveNumber, 60)
+  .option('--pause <ms>', 'rest of each writer between its writes', integer(0, 1000), 0)
   .option('--seed <n>', 'seed of the keys and values', integer(0), randomSeed())
   .option('--build <directory>', 'run the nodes and commands of this built checkout', programIn)
   .option('--base-port <port>', 'first of 33 ports on loopback', integer(1024, 65_000), 26_000)
-  .action(async ({ minutes, seed, build: program = kvorumProgram, basePort }: Options) => {
+  .action(async ({ minutes, pause, seed, build: program = kvorumProgram, basePort }: Options) => {
     // Exit handlers kill the nodes and unmount the volumes, so every path ends in `process.exit`.
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
       process.on(signal, () => process.exit(130));
     const run = new Run(mkdtempSync(join(tmpdir(), 'kvorum-endurance-')), minutes);
-    run.log(`${minutes} minutes of ${program}, seed ${seed}, output in ${run.directory}`);
+    run.log(
+      `${minutes} minutes of ${program}, pauses of ${pause} ms, seed ${seed}, output in ${run.directory}`,
+    );
     const live = new Cluster(run, { name: 'live', program, nodes: 3, basePort });
     const restored = new Cluster(run, {
       name: 'restored',
@@ -57,7 +61,7 @@ export const command = new Command()
       progress(String(error));
       process.exit(1);
     }
-    await run.guard(soak(run, { live, restored }, new Writer(run, seed)));
+    await run.guard(soak(run, { live, restored }, new Writer(run, seed), pause));
     if (run.violations > 0) {
       run.log(`FAILED with ${run.violations} violations; see ${run.directory}`);
       process.exit(failedExitCode);
@@ -78,6 +82,7 @@ async function soak(
   run: Run,
   { live, restored }: Readonly<Record<'live' | 'restored', Cluster>>,
   writer: Writer,
+  pauseMs: number,
 ): Promise<void> {
   await live.cli('db', 'create', watchedDatabase);
   await using kv = await openKv({ endpoints: live.endpoints });
@@ -89,7 +94,7 @@ async function soak(
   run.log('the data is loaded; the churn begins');
   const expiries = new Expiries(run, live.endpoints);
   const tasks = [
-    workload.churn(),
+    workload.churn(pauseMs),
     restartNodes({ run, cluster: live, expiries }),
     sampleNodes(run, live, expiries),
   ];

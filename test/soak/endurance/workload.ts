@@ -56,7 +56,13 @@ export class Workload {
     await this.#insist(() => this.#enqueue('parked'));
   }
 
-  async churn(): Promise<void> {
+  async churn(pauseMs: number): Promise<void> {
+    const loop = async (step: () => Promise<unknown>): Promise<void> => {
+      while (!this.#run.isOver()) {
+        await this.#run.guard(step());
+        if (pauseMs > 0) await sleep(pauseMs);
+      }
+    };
     const stop = new AbortController();
     const consumer = this.#run.guard(
       this.#kv.listenQueue<Message>(([name], message) => this.#consume(name, message), {
@@ -69,25 +75,19 @@ export class Workload {
     await Promise.all([
       // The skew leaves cold values among the garbage, which collection has to move.
       ...tables.map((table) =>
-        this.#loop(() =>
+        loop(() =>
           this.#set('overwrite', table, () => Math.floor(table.keys * random.next() ** 3)),
         ),
       ),
-      this.#loop(() => this.#setBlob(this.#writer.between([0, blobCount]))),
-      this.#loop(() => this.#addSessions()),
-      this.#loop(() => this.#addSessions()),
-      this.#loop(() => this.#fillAndDeleteGroup()),
-      this.#loop(() =>
-        this.#undelivered.size < undeliveredMax ? this.#enqueue('jobs') : sleep(10),
-      ),
+      loop(() => this.#setBlob(this.#writer.between([0, blobCount]))),
+      loop(() => this.#addSessions()),
+      loop(() => this.#addSessions()),
+      loop(() => this.#fillAndDeleteGroup()),
+      loop(() => (this.#undelivered.size < undeliveredMax ? this.#enqueue('jobs') : sleep(10))),
     ]);
     stop.abort();
     await consumer;
     await this.#insist(() => this.#enqueue('jobs'));
-  }
-
-  async #loop(step: () => Promise<unknown>): Promise<void> {
-    while (!this.#run.isOver()) await this.#run.guard(step());
   }
 
   async #insist(write: () => Promise<boolean>): Promise<void> {
