@@ -414,7 +414,10 @@ test('a read-only token changes nothing, although the cluster has no admin token
     'Issuers',
   ]);
   await pages.getByText('Issuers').click();
-  await page.getByText('trusts no issuer').waitFor();
+  await page
+    .getByRole('alert')
+    .getByText(/read-only/)
+    .waitFor();
 });
 
 test('only an admin token sees backups and tokens, and the last one stays', async () => {
