@@ -125,8 +125,8 @@ async function countRefusals(cluster: Cluster): Promise<ReadonlyMap<string, numb
   const views = groups.length > 0 ? groups.map((group) => group.view) : [view];
   const counts = new Map<string, number>();
   for (const { status } of views.flatMap(({ members }) => members))
-    for (const { database, count } of status?.details?.rateRefusals ?? [])
-      counts.set(database, (counts.get(database) ?? 0) + count);
+    for (const each of status?.details?.rateRefusals ?? [])
+      counts.set(each.database, (counts.get(each.database) ?? 0) + each.count);
   return counts;
 }
 
