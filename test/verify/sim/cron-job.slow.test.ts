@@ -6,7 +6,6 @@ import { simulate } from '../../../verify/sim/run.ts';
 import { ScheduleChecker } from '../../../verify/sim/schedules/schedule-checker.ts';
 
 const seeds = 8;
-const slowly = { timeout: 30_000 * seeds };
 
 const run = (seed) => simulate({ seed, seconds: 20, faults: noChoice, cronJob: true });
 
@@ -25,7 +24,7 @@ function spyOn(object, method) {
   return spy;
 }
 
-test('no tick of a job has two consumers under faults', slowly, async () => {
+test('no tick of a job has two consumers under faults', async () => {
   const deliveries = spyOn(QueueChecker.prototype, 'onDelivered');
   const listings = spyOn(ScheduleChecker.prototype, 'checkRuns');
   let tickCount = 0;
@@ -43,7 +42,7 @@ test('no tick of a job has two consumers under faults', slowly, async () => {
   expect(runs.some(({ isManual }) => isManual)).toBe(true);
 });
 
-test('a failed run that is recorded without its error is caught', slowly, async () => {
+test('a failed run that is recorded without its error is caught', async () => {
   const reject = Reflect.get(QueueCommit.prototype, 'reject');
   spyOn(QueueCommit.prototype, 'reject').mockImplementation(function (delivery, error, space) {
     return reject.call(this, delivery, delivery.key.includes('job') ? '' : error, space);
@@ -51,7 +50,7 @@ test('a failed run that is recorded without its error is caught', slowly, async 
   expect(await findFirst()).toContain('a schedule lists the runs');
 });
 
-test('a manual run that overlaps another is caught', slowly, async () => {
+test('a manual run that overlaps another is caught', async () => {
   const enqueue = Reflect.get(QueueCommit.prototype, 'enqueue');
   spyOn(QueueCommit.prototype, 'enqueue').mockImplementation(function (slot, message, position) {
     const changed = message.run?.isManual ? { ...message, deduplication: undefined } : message;

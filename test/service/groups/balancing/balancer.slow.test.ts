@@ -52,7 +52,6 @@ test.each([
     const revisions = world.tenants.map((each) => world.g1.directory.locationOf(each).revision);
     expect(Math.max(...revisions)).toBe(3);
   },
-  120_000,
 );
 
 test('a drain runs several moves at once, also over a long link', async () => {
