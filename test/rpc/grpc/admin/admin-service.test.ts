@@ -46,6 +46,7 @@ test('details reach the caller unchanged, and only on request', () => {
       { timeMs: 2, kind: 'admin', message: 'backup.stop done', actor: 'no token' },
     ],
     backupSavedAtMs: 3,
+    rateRefusals: [{ database: 'shop', count: 5 }],
   };
   const latencyBuckets = [{ upToMs: 0.25, count: 7 }];
   const measurements = {
