@@ -15,7 +15,7 @@ import { valueBytes } from '../load/workloads.ts';
 import { MeasuredCluster } from '../measured-cluster.ts';
 import { Processes } from '../processes.ts';
 
-const releases = ['0.4.0', '0.5.0'] as const;
+const releases = ['0.4.0', '0.5.0', '0.6.0'] as const;
 type Release = (typeof releases)[number];
 type Options = {
   readonly release: readonly Release[];
@@ -154,7 +154,7 @@ export const command = new Command()
   .addOption(
     new Option('--release <list>', `to compare with, of ${releases.join(', ')}`)
       .argParser(chooseReleases)
-      .default(['0.4.0'], '0.4.0'),
+      .default(['0.6.0'], '0.6.0'),
   )
   .option('--cases <list>', 'instead of the clients, plain gRPC: put:64,watch:1000', chooseCases)
   .option('--keys <n>', 'size of the data sets of --cases, instead of their own', integer(1000))
