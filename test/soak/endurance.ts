@@ -34,7 +34,7 @@ type Options = {
 
 export const command = new Command()
   .option('--minutes <n>', 'length of the churn', positiveNumber, 60)
-  .option('--pause <ms>', 'rest of each writer between its writes', integer(0, 1000), 0)
+  .option('--pause <ms>', 'rest of each writer between its writes', integer(0, 10_000), 0)
   .option('--seed <n>', 'seed of the keys and values', integer(0), randomSeed())
   .option('--build <directory>', 'run the nodes and commands of this built checkout', programIn)
   .option('--base-port <port>', 'first of 33 ports on loopback', integer(1024, 65_000), 26_000)
