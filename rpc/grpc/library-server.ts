@@ -15,6 +15,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
 import {
   anonymousBounds,
+  errorCode,
   Handshakes,
   Listener,
   narrowQuota,
@@ -45,12 +46,22 @@ type AdaptedCallDeps = Pick<GrpcServerDeps, 'refusal' | 'clock'> & {
   readonly head: CallHead;
   /** The quota is that of the call's database. */
   readonly isShare: boolean;
+  readonly client: Client | undefined;
+};
+
+/** The used part of Node's HTTP/2 server. */
+type SessionSource = { on(event: 'session', listener: (session: Session) => void): void };
+type Session = {
+  readonly socket: Socket;
+  once(event: 'goaway', listener: (code: number) => void): void;
 };
 
 type Client = {
   readonly socket: Socket;
   /** Present until a call has brought a valid token. */
   anonymous: { readonly calls: Set<AdaptedCall>; share?: Quota } | undefined;
+  /** The client has left a silent node, and has not ended its calls; see `ServerCall.isLost`. */
+  hasGivenUp?: boolean;
 };
 
 const messageCharactersMax = 1024;
@@ -120,6 +131,17 @@ export class LibraryServer {
     };
     Object.assign(library, { _retrieveHandler: retrieveHandler });
     this.#connections = library.createConnectionInjector(ServerCredentials.createInsecure());
+    // Nor does grpc-js report a client's GOAWAY.
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a private field, which a test depends on
+    const servers = Reflect.get(library, 'http2Servers') as Map<SessionSource, unknown>;
+    for (const server of servers.keys()) {
+      server.on('session', (session) => {
+        const client = this.#clients.get(peerOf(session.socket));
+        session.once('goaway', (code) => {
+          if (client !== undefined) client.hasGivenUp = code === errorCode.cancel;
+        });
+      });
+    }
   }
 
   /** The bound port; 0 after `stop`. */
@@ -157,7 +179,7 @@ export class LibraryServer {
       socket.destroy();
       return;
     }
-    const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+    const peer = peerOf(socket);
     const { gate } = this.#deps;
     const client: Client = { socket, anonymous: gate && { calls: new Set() } };
     this.#clients.set(peer, client);
@@ -193,7 +215,14 @@ export class LibraryServer {
           : this.#quotas.of(owner)
         : (anonymous.share ??= narrowQuota(this.#unauthenticated, own));
     const isShare = owner !== undefined;
-    const adapted = new AdaptedCall(call, handler, { ...this.#deps, bounds, load, head, isShare });
+    const adapted = new AdaptedCall(call, handler, {
+      ...this.#deps,
+      bounds,
+      load,
+      head,
+      isShare,
+      client,
+    });
     const isRefused = isShare && anonymous !== undefined;
     this.#calls.add(adapted);
     if (!isRefused) anonymous?.calls.add(adapted);
@@ -231,6 +260,7 @@ export class LibraryServer {
 class AdaptedCall implements ServerCall {
   readonly head: CallHead;
   readonly timeoutMs: number | undefined;
+  isLost = false;
   onCancelled: (() => void) | undefined = undefined;
   readonly #call: LibraryCall;
   readonly #handler: MethodHandler;
@@ -408,6 +438,9 @@ class AdaptedCall implements ServerCall {
 
   #onClosed(): void {
     this.#isClosed = true;
+    const { socket, hasGivenUp = false } = this.#deps.client ?? {};
+    // This side ends the connection first if the client has gone silent.
+    this.isLost = hasGivenUp || (socket?.writableEnded === true && !socket.readableEnded);
     this.#respondedMs ??= this.#deps.clock.monotonic();
     this.#deps.load.responseBytes -= this.#responseBytes;
     if (this.#isHandling) this.onCancelled?.();
@@ -425,6 +458,10 @@ class AdaptedCall implements ServerCall {
     this.#deps.load.calls -= 1;
     this.#deps.load.requestBytes -= this.#requestBytes;
   }
+}
+
+function peerOf({ remoteAddress, remotePort }: Socket): string {
+  return `${remoteAddress}:${remotePort}`;
 }
 
 function failCall(call: LibraryCall, { code, message, details }: CallFailure): void {

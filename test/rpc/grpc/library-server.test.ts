@@ -20,6 +20,7 @@ import {
   RawPeer,
   setting,
   testHandlers,
+  uint32,
 } from '../../net/http2/server-support.ts';
 import { Collected, frame, grpcMessage } from '../../net/http2/support.ts';
 import { framed, RawClient } from '../../support/rpc/raw-client.ts';
@@ -121,6 +122,26 @@ test('a stream of messages is handled one at a time, with backpressure', async (
   goOn();
   await expect.poll(() => slow.at(-1)).toBe('end');
   await expect.poll(() => server.load).toEqual(nothing);
+});
+
+test.each([
+  ['cancels', false],
+  ['closes', false],
+  ['gives up', true],
+  ['goes silent', true],
+])('the call of a client that %s is lost: %s', async (event, isLost) => {
+  const keepalive = { keepaliveIntervalMs: 100, keepaliveTimeoutMs: 100 };
+  const { server, held } = await start(event === 'goes silent' ? keepalive : {});
+  using peer = await RawPeer.open(server.port, Buffer.concat([hello, call(1, '/t/Hold')]));
+  await expect.poll(() => held.length).toBe(1);
+  const cancel = uint32(errorCode.cancel);
+  if (event === 'cancels') peer.send(frame(frameType.rstStream, 0, 1, cancel));
+  if (event === 'gives up')
+    peer.send(frame(frameType.goAway, 0, 0, Buffer.concat([uint32(0), cancel])));
+  if (event === 'closes' || event === 'gives up') peer[Symbol.dispose]();
+  await expect.poll(() => held[0]?.isCancelled).toBe(true);
+  expect(held[0]?.isLost).toBe(isLost);
+  held[0]?.end();
 });
 
 test('a cancelled call notifies its handler once, and counts until the handler ends it', async () => {
