@@ -166,6 +166,16 @@ describe('the JSON API', () => {
     }
   });
 
+  test('is served at once after every node has failed, as in a quick rolling restart', async () => {
+    const ports = await freePorts(3);
+    await using nginx = await start(plain, ports);
+    const get = { headers: put.headers };
+    expect((await call(nginx, 'keys/back', get)).status).toBe(502);
+    await using _ = await DroppingProxy.open(firstNode(), { port: ports[0] });
+    await direct.set(['back'], 1);
+    expect((await call(nginx, 'keys/back', get)).status).toBe(200);
+  });
+
   test('does not get a PUT twice, and a page is told to reconnect', async () => {
     let requests = 0;
     const dying = await serveTcp((socket) => {
