@@ -1,5 +1,6 @@
 /** Runs one event while every client works on every route, in a database of its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { onTestFailed } from 'vitest';
 import { poll } from '../../tools/launcher/index.ts';
 import { advances, checkers, hasEnded, type Breach, type Period } from './checkers.ts';
 import { owner, type MatrixCluster, type Nodes } from './cluster.ts';
@@ -152,6 +153,9 @@ async function inject(
   if (signal === 'SIGSTOP') return;
   for (const role of victims) {
     const { code } = await nodes[role].process.exited;
+    // The next start replaces the node's log.
+    const { log } = nodes[role];
+    onTestFailed(() => void process.stderr.write(`=== the stopped ${role}\n${log}\n`));
     if (signal === 'SIGTERM' && code !== 0) throw new Error(`the ${role} stopped with ${code}`);
   }
 }
