@@ -29,6 +29,8 @@ async function followGuide(count) {
     await commit.commit();
   }
   await startBackup(node);
+  // The span begins with a whole second, which the backup must cover.
+  await expect.poll(Date.now).toBeGreaterThan(Date.now() + 1000);
 
   const lost = Array.from({ length: 0.007 * count }, (_, at) => at * 142);
   for (const id of lost) {
