@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Backend } from '../../../../tools/console/index.ts';
 import type { CommandCall, CommandResult } from '../../../../tools/console/server/command.ts';
 import type { Undo } from '../../../../tools/console/server/history/types.ts';
+import { collectGarbage } from '../../../support/collect-garbage.ts';
 import { openMemoryBackend, openTestConsole } from '../server/test-console.ts';
 
 const none = { count: 0, examples: [] };
@@ -22,8 +23,11 @@ const body = { prefix: '["--yes"]', fromMs: 1000, toMs: 2000, only: 'deletes', i
 /** A console whose commands end when the test says so. */
 async function open() {
   const calls: (CommandCall & { signal: AbortSignal; end: (result: CommandResult) => void })[] = [];
-  const run = async (call: CommandCall, signal: AbortSignal) =>
-    await new Promise((end) => calls.push({ ...call, signal, end }));
+  const run = async (call: CommandCall, signal: AbortSignal) => {
+    // A real command listens too. In Node.js 26.1, a combined signal without a listener forgets a collected source.
+    signal.addEventListener('abort', () => undefined);
+    return await new Promise((end) => calls.push({ ...call, signal, end }));
+  };
   const memory = await openMemoryBackend();
   const cluster = { catalog: { databases: async () => [] }, backups: { run, source: '/backups' } };
   const database = () => memory.database(undefined);
@@ -80,6 +84,7 @@ test('a new preview stops the one before, and a span ends in the past', async ()
   expect((await latest()).request.toMs).toBeLessThanOrEqual(Date.now());
   expect((await send('POST', `/${first.id}/confirm`, {})).status).toBe(409);
   await send('DELETE', `/${id}`, {});
+  collectGarbage();
   expect(calls.map(({ signal }) => signal.aborted)).toEqual([true, true]);
   expect((await send('POST', '', { ...body, fromMs: 2000 })).status).toBe(400);
 });
