@@ -288,7 +288,7 @@ test('the record of imports stays within its limit, and an entry from before it 
   const items = [entry(['n', 1], 1)];
   const database = await openMemoryDatabase();
   const expiries = [rule('n', hourMs)];
-  await database.load(typedLine(1, { expireAt: startMs + 60_000 }));
+  await database.load(typedLine(1, { expireAt: clock.wall() + hourMs / 2 }));
   const calls = vi.spyOn(database.kv, 'call');
   for (let count = 0; count < 20; count += 1)
     await recordImportTime(database, { expiries, isDryRun: false, clock }, () => Promise.resolve());
