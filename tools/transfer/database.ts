@@ -132,8 +132,9 @@ async function* readItems(
   let snapshot: string | undefined;
   const checkMessages = async (): Promise<void> => {
     if (stampOf(await database.kv.read([], database.reads)) === snapshot) return;
+    // A later stamp proves no write: a node's counts of reads are log entries too.
     notes.add(
-      'the cluster was written to meanwhile, so the messages may be from a later state than the entries',
+      'if the database was written to meanwhile, the messages may be from a later state than the entries',
     );
   };
   let hasAllMessages = false;

@@ -11,7 +11,12 @@ import { SqliteReader } from '../../../tools/transfer/sqlite/reader.ts';
 import { TestProcess, waitFor, type TestCluster } from '../../support/cluster/cluster-process.ts';
 import { clusterToken, startKvCluster } from '../../support/cluster/kv-cluster.ts';
 import { runTransfer } from '../../support/transfer/run-command.ts';
-import { collect, messageLine, typedLine } from '../../tools/transfer/fixtures.ts';
+import {
+  collect,
+  laterMessagesNote,
+  messageLine,
+  typedLine,
+} from '../../tools/transfer/fixtures.ts';
 import { runDeno } from './client-process.ts';
 import { setInlineBlob } from '../../support/inline-blob.ts';
 
@@ -63,7 +68,8 @@ test("Deno's file comes back the same, also by way of NDJSON", async () => {
   expect(await kvorum('detour', ['import', at('all.ndjson.gz')])).toBe(`imported ${counts}`);
   const original = await collect(new SqliteReader(at('deno.db'), new Set()).read(all));
   for (const name of ['direct', 'detour']) {
-    expect(await kvorum(name, ['export', at(`${name}.db`)])).toBe(`exported ${counts}`);
+    const output = await kvorum(name, ['export', at(`${name}.db`)]);
+    expect(output.replace(`note: ${laterMessagesNote}\n`, '')).toBe(`exported ${counts}`);
     const items = await collect(new SqliteReader(at(`${name}.db`), new Set()).read(all));
     expect(items).toContainEqual(
       expect.objectContaining({ expireAtMs: expect.any(Number) as number }),

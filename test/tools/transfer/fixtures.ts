@@ -54,3 +54,7 @@ export function messageLine(number: number, topic = ''): string {
     message: { topic, dueAt: '2020-01-01T00:00:00Z', backoffSchedule: [], keysIfUndelivered: [] },
   });
 }
+
+/** Any export with messages from a server may have this note, because an idle node also logs its counts of reads. */
+export const laterMessagesNote =
+  'if the database was written to meanwhile, the messages may be from a later state than the entries';

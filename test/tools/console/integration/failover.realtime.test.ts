@@ -22,6 +22,7 @@ import type { TransferStatus } from '../../../../tools/console/server/data/types
 import { AcknowledgementReader } from '../../../support/cluster/acknowledgement-reader.ts';
 import { TestCluster, waitFor } from '../../../support/cluster/cluster-process.ts';
 import { DroppingProxy, type MayPass } from '../../../support/net/dropping-proxy.ts';
+import { laterMessagesNote } from '../../transfer/fixtures.ts';
 import { openSession } from '../server/sign-in.ts';
 
 const clock = new SystemClock();
@@ -121,7 +122,10 @@ async function openConsole() {
     exportSource: async (format: string) => {
       const path = await begin();
       const response = await request(`${path}/export?db=source&format=${format}`);
-      return { file: Buffer.from(await response.arrayBuffer()), status: await endOf(path) };
+      const file = Buffer.from(await response.arrayBuffer());
+      const status = await endOf(path);
+      const notes = status.notes.filter((note) => note !== laterMessagesNote);
+      return { file, status: { ...status, notes } };
     },
     /** A repeated key fails the import, whether the file or a resent commit repeats the key. */
     importInto: async (database: string, file: Buffer) => {
