@@ -123,10 +123,15 @@ test.skipIf(lacksS3)(
       const { targetReach } = (await client.status(n2.endpoint).catch(() => undefined)) ?? {};
       return targetReach?.isChecked || undefined;
     });
+    // A slow restart costs the two voters their quorum, which doctor reports instead.
+    await cluster.waitForCatchUp(n2);
+    await waitFor('both nodes to be ready', async () => {
+      const statuses = await Promise.all([n1, n2].map(({ endpoint }) => client.status(endpoint)));
+      return statuses.every(({ health }) => health?.unready === undefined) || undefined;
+    });
     expect((await examine(n1.endpoint)).warnings).toEqual(['TOO_FEW_VOTERS']);
 
     // The settings of n2 still name n1, as those of a recovered node name the lost ones.
-    await cluster.waitForLeader();
     expect(await kvorum('cluster', 'remove', 'n1', '--yes')).toMatchObject({ code: 0 });
     await waitFor(
       'n2 to lead',
