@@ -80,11 +80,15 @@ export class LinkPace {
   }
 
   /** Assumes that a request is moving: `fetch` and proxies hide that. Returns the function to call when its call ends. */
-  assumeUpload(bytes: number): () => void {
+  assumeUpload(bytes: number): (hasResponse: boolean) => void {
     if (this.#hiddenBytes === 0) this.#hiddenSince = this.#clock.monotonic();
     this.#hiddenBytes += bytes;
-    return () => {
-      if (this.isUploading) this.#slowAt = this.#hiddenSince = this.#clock.monotonic();
+    return (hasResponse) => {
+      const now = this.#clock.monotonic();
+      // A failure is no progress, or each would keep the other uploads at a frozen node. Its bytes may have delayed them.
+      if (!hasResponse)
+        this.#hiddenSince = Math.min(now, this.#hiddenSince + bytes / hiddenUpload.bytesPerMs);
+      else if (this.isUploading) this.#slowAt = this.#hiddenSince = now;
       this.#hiddenBytes -= bytes;
     };
   }

@@ -187,7 +187,7 @@ export class Channel implements ClientChannel {
     return () => {
       signal?.removeEventListener('abort', onAbort);
       timer?.cancel();
-      endUpload?.();
+      endUpload?.(response.hasMessage === true);
       call.cancel('the caller cancelled the stream');
     };
   }

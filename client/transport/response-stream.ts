@@ -11,6 +11,8 @@ export type ResponseReader = CallHandler & {
   /** Call this once, before any message can arrive. */
   attach(call: Call): void;
   fail(failure: KvorumCallError): void;
+  /** Absent for a stream, which is never an upload. */
+  readonly hasMessage?: boolean;
 };
 
 function failureOf(end: CallEnd, endpoint: string): KvorumCallError | undefined {
@@ -33,6 +35,10 @@ export class SingleResponse implements ResponseReader {
     this.#resolve = resolve;
     this.#endpoint = endpoint;
     this.#awaitsEnd = awaitsEnd;
+  }
+
+  get hasMessage(): boolean {
+    return this.#first !== undefined;
   }
 
   attach(): void {}

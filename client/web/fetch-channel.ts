@@ -82,6 +82,7 @@ export function fetchChannel(
   /** A node has responded, and not only a proxy. */
   let hasBeenServed = false;
   const pace = multiplexer?.pace ?? new LinkPace(clock);
+  const smallCalls = { clock, pace, assumedMsMax: hasOthers ? assumedMsMax : undefined };
   let lastRoundTripMs = Infinity;
   /** A single slow response may be the node's fault. */
   const onRoundTrip = (ms: number): void => {
@@ -116,15 +117,13 @@ export function fetchChannel(
     let hasResponse = false;
     const sentAt = clock.monotonic();
     const isSmall = request.length <= smallRequestBytesMax;
-    const excusedMs = (): number =>
-      isSmall && hasOthers && pace.isUploading ? assumedMsMax : queuedMsMax;
     const endUpload = mayBeSlow ? pace.assumeUpload(request.length) : undefined;
     if (timeoutMs < timeoutMsMax) {
       // The time left varies, and would change the cache's key.
       if (!isCached) headers['grpc-timeout'] = `${timeoutMs}m`;
       const expire = (): void => end.abort(deadlineError(endpoint, true, silenceHint()));
-      timer = afterSilence({ clock, pace }, timeoutMs, expire, () =>
-        hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, excusedMs()),
+      timer = afterSilence(isSmall ? smallCalls : { clock, pace }, timeoutMs, expire, () =>
+        hasResponse || mayBeSlow ? graceMsMax : Math.min(graceMsMax, queuedMsMax),
       );
     }
     signal?.addEventListener('abort', cancel);
@@ -171,7 +170,7 @@ export function fetchChannel(
       });
     } finally {
       timer?.cancel();
-      endUpload?.();
+      endUpload?.(hasResponse);
       if (hasResponse && deadline === Infinity) streamCount -= 1;
       signal?.removeEventListener('abort', cancel);
       // After the status, an abort would only cost the connection.
@@ -208,7 +207,7 @@ export function fetchChannel(
   return {
     endpoint,
     pace,
-    assumedMsMax: hasOthers ? assumedMsMax : undefined,
+    assumedMsMax: smallCalls.assumedMsMax,
     get silenceHint() {
       return silenceHint();
     },

@@ -18,6 +18,11 @@ const ok = frameOf(Buffer.from('grpc-status: 0')).fill(0x80, 0, 1);
 const large = GetResponse.encode({ entries: [{ key: new Uint8Array(700_000) }] }).finish();
 const byDefault = { excludesTransferTime: true };
 
+const abortOf = (signal) =>
+  new Promise<never>((_resolve, reject) => {
+    signal.addEventListener('abort', () => reject(new Error('aborted')));
+  });
+
 /** Each call gets `message`, at 400 kbit/s. The node freezes after `bytesMax` of a response. */
 function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity, hasOthers = false } = {}) {
   const clock = new ManualClock();
@@ -25,9 +30,7 @@ function setUp(message: Uint8Array, { delayMs = 0, bytesMax = Infinity, hasOther
   const sentAt: number[] = [];
   vi.stubGlobal('fetch', async (_: string, request: { body: Uint8Array; signal: AbortSignal }) => {
     sentAt.push(Math.round((clock.monotonic() - startedAt) / 1000));
-    const aborted = new Promise<never>((_resolve, reject) => {
-      request.signal.addEventListener('abort', () => reject(new Error('aborted')));
-    });
+    const aborted = abortOf(request.signal);
     const wait = async (ms: number) => await Promise.race([aborted, pause(clock, ms)]);
     await wait(delayMs + request.body.length / bytesPerMs);
     const bytes = Buffer.concat([frameOf(message), ok]);
@@ -180,4 +183,35 @@ test("beside an upload, a consumer's poll leaves a frozen node before its leases
   const timing = { deadline: clock.wall() + 5000, graceMsMax: 60_000 };
   const poll = channel.unary('/kvorum.queue.v1.Queue/Poll', ok, timing);
   expect(await outcomeOf(poll, 14_000)).toMatch(/KvorumCallError/);
+});
+
+test('beside an upload, a small write that may be slow leaves a frozen node', async () => {
+  const { channel, clock, outcomeOf } = setUp(large, { delayMs: Infinity, hasOthers: true });
+  channel.pace?.assumeUpload(700_000);
+  const timing = { deadline: clock.wall() + 5000, graceMsMax: 60_000, mayBeSlow: true };
+  expect(await outcomeOf(channel.unary('/p', ok, timing), 14_000)).toMatch(/deadline/);
+});
+
+test('a small write waits behind the writes that are answered', async () => {
+  const { channel, clock, outcomeOf } = setUp(ok, { hasOthers: true });
+  const timing = { deadline: clock.wall() + 4000, graceMsMax: 60_000, mayBeSlow: true };
+  for (let count = 1; count <= 12; count += 1)
+    void channel.unary('/p', new Uint8Array(count * 100_000), timing).catch(() => undefined);
+  vi.stubGlobal('fetch', (_: string, { signal }: RequestInit) => abortOf(signal));
+  expect(await outcomeOf(channel.unary('/p', ok, timing), 22_000)).toBe('pending');
+});
+
+test('calls that fail beside an upload do not keep the upload at a frozen node', async () => {
+  const { channel, clock, outcomeOf } = setUp(large, { delayMs: Infinity, hasOthers: true });
+  const slow = { graceMsMax: 60_000, mayBeSlow: true };
+  const upload = channel.unary('/p', new Uint8Array(256_000), {
+    ...slow,
+    deadline: clock.wall() + 4000,
+  });
+  const lost = new AbortController();
+  const other = { ...slow, deadline: clock.wall() + 60_000, signal: lost.signal };
+  void channel.unary('/p', ok, other).catch(() => undefined);
+  clock.after(15_000, () => lost.abort());
+  // 16 s for the upload, and its timeout.
+  expect(await outcomeOf(upload, 21_000)).toMatch(/deadline/);
 });
