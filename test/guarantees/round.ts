@@ -7,14 +7,19 @@ import { owner, type MatrixCluster, type Nodes } from './cluster.ts';
 import { guaranteesOf, isExcused, type Situation } from './exceptions.ts';
 import { cells, type Guarantee, type Round } from './matrix.ts';
 import { Network } from './network.ts';
-import { leasedTopic, leaseMs, operationsOf, tokenMs, type Operation } from './program/protocol.ts';
+import {
+  leasedTopic,
+  leaseMs,
+  operationsOf,
+  outageMsMax,
+  tokenMs,
+  type Operation,
+} from './program/protocol.ts';
 import { Programs } from './programs.ts';
 import { Witness } from './witness.ts';
 
 /** Of each wait for the clients. The checkers then report those that are late. */
 const waitMsMax = 75_000;
-/** Shorter than the timeouts of the calls that wait for a node. */
-const outageMsMax = 45_000;
 /** Transfers on the slow link are under way after this. */
 const headStartMs = 2000;
 /** A claim that is no longer renewed has ended after this. */

@@ -2,12 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EventSourceParserStream } from 'eventsource-parser/stream';
-import { leaseMs, timeoutMs } from './protocol.ts';
+import { leaseMs, outageMsMax, timeoutMs } from './protocol.ts';
 import { Trace } from './trace.ts';
 import type { Driver, Key, Token } from './workload.ts';
 
 const retryMs = 500;
-const attemptMs = { small: 8000, large: timeoutMs };
+/** A large call stays at a frozen node, and needs the slow link after the thaw. */
+const attemptMs = { small: 8000, large: outageMsMax + timeoutMs };
 const retriedStatuses = new Set([408, 502, 503, 504]);
 
 const query = (name: string, keys: readonly Key[]): string =>

@@ -72,6 +72,8 @@ export const leasedTopic = (cell: string): string => `${cell}/leased`;
 export const leaseMs = 30_000;
 /** Of each call. It is long because the suite checks outcomes, not speed. */
 export const timeoutMs = 60_000;
+/** Shorter than the timeouts of the calls that wait for a node. */
+export const outageMsMax = 45_000;
 
 /**
  * The sizes of transfers, in parts of 60 KB. Ten take the slow link 12 s, which is more than any default timeout. Other
