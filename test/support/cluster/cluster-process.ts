@@ -56,6 +56,7 @@ type ProcessOptions = {
 export class TestProcess {
   readonly #child: LocalProcess;
   readonly #lines: string[] = [];
+  #hasStarted = false;
   readonly exited: Promise<Exit>;
 
   /** Runs the compiled program with `args`. */
@@ -95,6 +96,11 @@ export class TestProcess {
     return this.#child.exit === undefined;
   }
 
+  /** A node has opened all of its ports. With client threads, the gRPC port responds well before the HTTP port opens. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
   /** For failure messages. */
   get state(): string {
     if (this.#child.exit === undefined) return 'running';
@@ -119,6 +125,7 @@ export class TestProcess {
 
   #keep(text: string): void {
     this.#lines.push(text);
+    this.#hasStarted ||= this.output.includes('"node started"');
     if (this.#lines.length > logLinesKept) this.#lines.shift();
   }
 }
@@ -316,13 +323,13 @@ export class TestCluster {
     return follower;
   }
 
-  /** Waits until `node` has applied everything that the leader has committed now. */
+  /** Waits until `node` has started, and has applied everything that the leader has committed now. */
   async waitForCatchUp(node: TestNode, timeoutMs = 60_000): Promise<void> {
     const leader = await this.waitForLeader();
     const { commit_index: goal } = await leader.status();
     await waitFor(
       `${node.name} to apply entry ${goal}`,
-      async () => ((await node.status()).applied_index >= goal ? true : undefined),
+      async () => node.process.hasStarted && (await node.status()).applied_index >= goal,
       timeoutMs,
       statusIntervalMs,
     );

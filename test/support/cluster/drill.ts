@@ -92,7 +92,7 @@ async function start(host: TestNode, flags: string | undefined): Promise<void> {
     .flatMap((flag) => host.args.filter((arg) => arg.startsWith(`${flag}=`)));
   if (printed !== undefined) host.args = ['start', ...kept, ...printed];
   const started = host.start();
-  const hasStarted = () => !started.isRunning || started.output.includes('node started');
+  const hasStarted = () => !started.isRunning || started.hasStarted;
   await waitFor(`${host.name} to start`, hasStarted, 60_000).catch((error: unknown) => {
     throw new Error(host.log, { cause: error });
   });
