@@ -99,7 +99,10 @@ test.skipIf(lacksS3)(
     const n1 = await cluster.waitForLeader();
     const n2 = await cluster.prepareJoining('n2', n1, nodeOptions);
     const kvorum = (...args: string[]) => tryKvorum([...args, '--endpoint', n1.endpoint]);
-    expect(await kvorum('backup', 'start', `${s3.url}/kv`)).toMatchObject({ code: 0 });
+    // The first probe also loads the client of S3, which takes seconds on a busy machine.
+    await runKvorum(['backup', 'start', `${s3.url}/kv`, '--timeout', '20s'], {
+      KVORUM_ENDPOINT: n1.endpoint,
+    });
     const client = new KvorumClient(
       { endpoints: [n1.endpoint, n2.endpoint], timeoutMs: 5000 },
       { clock: new SystemClock() },
