@@ -46,7 +46,8 @@ const mutants = [
     find: 'this.#files.sync(slice.name)',
     replace: 'Promise.resolve()',
     options: { dataMiB: 16, rounds: 90, hasSmallTables: false },
-    failure: /the received files fail their check/,
+    // A cut after the files' check leaves the damage for a read to find.
+    failure: /the received files fail their check|does not match its checksum/,
   },
   {
     rule: 'unsynced: large values',
